@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.carrel.web.api.ApiProtocol;
+import org.carrel.domain.DurationFormat;
 import org.carrel.web.api.HomeReplicaInfo;
 
 /// Formats tables, times, sizes and colors for the terminal. Control characters in text from a server are replaced, so
@@ -45,7 +45,7 @@ public final class Formatting {
 
     /// Formats a duration in the same way as the server.
     public static String duration(Duration length) {
-        return ApiProtocol.formatDuration(length);
+        return DurationFormat.format(length);
     }
 
     /// Describes the location and the age of a home directory's replica.

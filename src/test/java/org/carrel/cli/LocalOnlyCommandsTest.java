@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.base.json.Json;
 import org.carrel.feature.backup.web.BackupInfo;
 import org.carrel.feature.backup.web.BackupPiece;
+import org.carrel.feature.backup.web.BackupResources;
 import org.carrel.main.Features;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.InvitationAnswer;
@@ -144,7 +145,7 @@ class LocalOnlyCommandsTest {
     private static Object resource(String path) {
         if (path.equals(ApiProtocol.INVITATIONS))
             return new InvitationAnswer("join-token", Instant.EPOCH, ApiProtocol.ROLES);
-        if (path.equals(ApiProtocol.BACKUPS)) return new BackupInfo("one");
+        if (path.equals(BackupResources.BACKUPS)) return new BackupInfo("one");
         return new BackupPiece(new byte[] {1, 2, 3}, true, List.of());
     }
 }

@@ -67,7 +67,10 @@ final class PortalSampleData {
                         "R package sf is missing on n1; install it with install.packages(\"sf\")",
                         null,
                         null,
-                        "Maps and series"));
+                        "Maps and series",
+                        null,
+                        null,
+                        null));
     }
 
     private static AppInfo app(
@@ -77,7 +80,20 @@ final class PortalSampleData {
             String title,
             String description,
             @Nullable Long typicalStartMs) {
-        return new AppInfo(id, kind, title, description, "/app/" + id, true, null, null, typicalStartMs, category);
+        return new AppInfo(
+                id,
+                kind,
+                title,
+                description,
+                "/app/" + id,
+                true,
+                null,
+                null,
+                typicalStartMs,
+                category,
+                null,
+                null,
+                null);
     }
 
     List<SessionInfo> sessions() {

@@ -5,10 +5,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.History;
 import org.carrel.domain.access.AccessRule;
@@ -20,66 +18,52 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter.Type;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints for courses. A course is visible only to administrators and to users who manage all of
 /// its apps.
-public final class CourseResources {
-    private static final String COURSE_PATH = ApiProtocol.COURSES + "/{id}";
+public record CourseResources(Courses courses, History history, CourseMapper mapper, Audit audit) {
+    public static final String COURSE_OPTIONS = ApiProtocol.ROOT + "/course-options";
+
+    public static final String COURSES = ApiProtocol.ROOT + "/courses";
+
+    private static final String COURSE_PATH = COURSES + "/{id}";
     private static final String NOT_FOUND = "the course does not exist, or you do not manage the course's apps";
     private static final String READ_ONLY = "the course cannot be changed: either the course is defined"
             + " in the settings file, or this node is not a gateway";
 
-    private final Courses courses;
-    private final History history;
-    private final CourseMapper mapper;
-    private final Audit audit;
-
-    public CourseResources(Courses courses, History history, CourseMapper mapper, Audit audit) {
-        this.courses = courses;
-        this.history = history;
-        this.mapper = mapper;
-        this.audit = audit;
-    }
-
     public List<Route> routes() {
         return List.of(
                 Route.get(
-                                ApiProtocol.COURSES,
+                                COURSES,
                                 "listCourses",
                                 "List your courses, and show whether the cluster has enough capacity for each course")
                         .requires(AccessRule.USE)
-                        .answers(
-                                200,
-                                new Shape.ListOf(CourseInfo.class),
+                        .answersList(
+                                CourseInfo.class,
                                 "the response lists the courses, sorted by the time of their next meeting")
-                        .handledBy(call -> ApiCall.json(
-                                200,
-                                new Items<>(mapper.infos(managedCourses(call).toList())))),
-                Route.get(
-                                ApiProtocol.COURSE_OPTIONS,
-                                "courseOptions",
-                                "List the apps and groups that you can use in a course")
+                        .handledBy(call ->
+                                ApiCall.items(mapper.infos(managedCourses(call).toList()))),
+                Route.get(COURSE_OPTIONS, "courseOptions", "List the apps and groups that you can use in a course")
                         .requires(AccessRule.USE)
                         .answers(
                                 200,
-                                new Shape.Record(CourseOptions.class),
+                                CourseOptions.class,
                                 "the response lists the apps and groups that you can use."
                                         + " The lists are empty if you do not manage any app")
                         .handledBy(call -> ApiCall.json(200, mapper.options(call.caller()))),
-                Route.post(ApiProtocol.COURSES, "planCourse", "Schedule a course")
+                Route.post(COURSES, "planCourse", "Schedule a course")
                         .requires(AccessRule.USE)
                         .requestBody(CourseRequest.class)
                         .answers(
                                 201,
-                                new Shape.Record(CourseInfo.class),
+                                CourseInfo.class,
                                 "the course was created; all nodes receive the course within seconds")
                         .fails(409, "this node does not have the gateway role")
                         .handledBy(call -> save(call, 201, UUID.randomUUID().toString())),
                 Route.post(COURSE_PATH, "changeCourse", "Replace the schedule of a course")
                         .requires(AccessRule.USE)
                         .requestBody(CourseRequest.class)
-                        .answers(200, new Shape.Record(CourseInfo.class), "the updated course")
+                        .answers(200, CourseInfo.class, "the updated course")
                         .fails(404, NOT_FOUND)
                         .fails(409, READ_ONLY)
                         .handledBy(call -> save(call, 200, requireCourse(call).id())),
@@ -88,7 +72,7 @@ public final class CourseResources {
                                 "deleteCourse",
                                 "Delete a course; the sessions of its participants keep running")
                         .requires(AccessRule.USE)
-                        .answers(204, new Shape.Nothing(), "the course was deleted")
+                        .answersNoContent("the course was deleted")
                         .fails(404, NOT_FOUND)
                         .fails(409, READ_ONLY)
                         .handledBy(this::delete),
@@ -104,7 +88,7 @@ public final class CourseResources {
                                 "select a course meeting by its number. The default is 1, the first meeting")
                         .answers(
                                 200,
-                                new Shape.Record(AttendanceInfo.class),
+                                AttendanceInfo.class,
                                 "the response lists the participants of the meeting and their sessions")
                         .fails(404, NOT_FOUND)
                         .handledBy(this::attendance));
@@ -152,8 +136,7 @@ public final class CourseResources {
         return managedCourses(call)
                 .filter(it -> it.id().equals(call.pathParameter("id")))
                 .findFirst()
-                .orElseThrow(
-                        () -> call.refuse(404, "course not found; see " + ApiProtocol.COURSES + " for your courses"));
+                .orElseThrow(() -> call.refuse(404, "course not found; see " + COURSES + " for your courses"));
     }
 
     private Course requireEditable(ApiCall call, Course course) {
@@ -168,7 +151,7 @@ public final class CourseResources {
     }
 
     private void recordAudit(ApiCall call, Course course, String plan) {
-        audit.note(Entry.of(EventType.COURSE, call.caller().user(), Entry.OK)
+        audit.note(call.auditEntry(EventType.COURSE)
                 .with("course", course.id())
                 .with("plan", plan)
                 .withRequest(call.head()));

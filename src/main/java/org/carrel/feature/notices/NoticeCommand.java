@@ -13,7 +13,6 @@ import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -64,20 +63,20 @@ public final class NoticeCommand extends ApiCommand {
                             : "--until and --warning require the text of the notice.");
         ApiClient client = client();
         if (end) end(client);
-        else if (text.isBlank()) list(client.list(ApiProtocol.NOTICES, NoticeInfo.class));
+        else if (text.isBlank()) list(client.list(NoticeResources.NOTICES, NoticeInfo.class));
         else announce(client);
         return ExitCode.OK.code();
     }
 
     private void announce(ApiClient client) throws IOException, CommandException {
         NoticeInfo notice = new NoticeInfo(text.strip(), null, warning ? "warning" : "info", null, parseUntil());
-        NoticeInfo response = client.post(ApiProtocol.NOTICES, notice, NoticeInfo.class);
+        NoticeInfo response = client.post(NoticeResources.NOTICES, notice, NoticeInfo.class);
         if (server.json) printJson(response);
         else println("The notice is now shown to all users" + expirySuffix(response) + ".");
     }
 
     private void end(ApiClient client) throws IOException {
-        client.delete(ApiProtocol.NOTICES);
+        client.delete(NoticeResources.NOTICES);
         if (!server.json) println("Removed the notice.");
     }
 

@@ -4,54 +4,45 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints for the notices that are shown to all users.
-public final class NoticeResources {
-    private final Notices notices;
-    private final Audit audit;
-
-    public NoticeResources(Notices notices, Audit audit) {
-        this.notices = notices;
-        this.audit = audit;
-    }
+public record NoticeResources(Notices notices, Audit audit) {
+    /// Manages the notices that are shown to all users.
+    public static final String NOTICES = ApiProtocol.ROOT + "/notices";
 
     public List<Route> routes() {
         return List.of(
-                Route.get(ApiProtocol.NOTICES, "listNotices", "List the notices that are currently shown to all users")
+                Route.get(NOTICES, "listNotices", "List the notices that are currently shown to all users")
                         .requires(AccessRule.USE)
-                        .answers(
-                                200,
-                                new Shape.ListOf(NoticeInfo.class),
+                        .answersList(
+                                NoticeInfo.class,
                                 "the response lists the current announcement first,"
                                         + " and then the notices from the settings file")
-                        .handledBy(_ -> ApiCall.json(200, new Items<>(notices.banners()))),
+                        .handledBy(_ -> ApiCall.items(notices.banners())),
                 Route.post(
-                                ApiProtocol.NOTICES,
+                                NOTICES,
                                 "announce",
                                 "Show an announcement to all users, replacing the previous announcement")
                         .requires(AccessRule.ADMIN)
                         .requestBody(NoticeInfo.class)
                         .answers(
                                 200,
-                                new Shape.Record(NoticeInfo.class),
+                                NoticeInfo.class,
                                 "the announcement was saved and will appear on all gateways within seconds")
                         .fails(409, "this node does not have the gateway role")
                         .handledBy(this::announce),
                 Route.delete(
-                                ApiProtocol.NOTICES,
+                                NOTICES,
                                 "takeNoticeBack",
                                 "Remove the current announcement; notices from the settings file remain")
                         .requires(AccessRule.ADMIN)
-                        .answers(204, new Shape.Nothing(), "the announcement was removed")
+                        .answersNoContent("the announcement was removed")
                         .fails(409, "this node does not have the gateway role")
                         .handledBy(this::removeAnnouncement));
     }
@@ -77,7 +68,7 @@ public final class NoticeResources {
         } catch (IllegalStateException notGateway) {
             throw apiCall.refuse(409, String.valueOf(notGateway.getMessage()));
         }
-        audit.note(Entry.of(EventType.NOTICE, apiCall.caller().user(), Entry.OK)
+        audit.note(apiCall.auditEntry(EventType.NOTICE)
                 .with("text", notice.map(Notice::text).orElse(""))
                 .withRequest(apiCall.head()));
     }

@@ -17,7 +17,6 @@ import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.usage.UsageInfo.Line;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -83,7 +82,7 @@ public final class LedgerCommand extends ApiCommand {
         if (csv && server.json) throw new CommandException(ExitCode.USAGE, "--csv and --json cannot be used together.");
         ApiClient client = client();
         boolean ownOnly = user.isEmpty() && !server.canSeeAllUsers(client, environment());
-        UsageInfo usage = client.get(ApiProtocol.USAGE + parameters(), UsageInfo.class);
+        UsageInfo usage = client.get(UsageResources.USAGE + parameters(), UsageInfo.class);
         if (server.json) printJson(usage);
         else if (csv) printCsv(usage, environment().out());
         else printTable(usage, ownOnly ? "You have no usage in this period." : "No usage was recorded in this period.");

@@ -24,19 +24,15 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter.Type;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoint for usage reports. Administrators see the usage of all users, and other users see only
 /// their own.
-public final class UsageResources {
-    private final UsageService usageService;
-
-    public UsageResources(UsageService usageService) {
-        this.usageService = usageService;
-    }
+public record UsageResources(UsageService usageService) {
+    /// Returns reports from the usage ledger.
+    public static final String USAGE = ApiProtocol.ROOT + "/usage";
 
     public List<Route> routes() {
-        return List.of(Route.get(ApiProtocol.USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
+        return List.of(Route.get(USAGE, "usage", "Get a usage report with hours, CPU, memory and cost")
                 .requires(AccessRule.USE)
                 .parameter(
                         "by",
@@ -62,7 +58,7 @@ public final class UsageResources {
                         "machines",
                         Type.BOOLEAN,
                         "report the usage of cloud machines instead of sessions (administrators only)")
-                .answers(200, new Shape.Record(UsageInfo.class), "the usage totals")
+                .answers(200, UsageInfo.class, "the usage totals")
                 .fails(503, "the database of the usage ledger is not responding")
                 .handledBy(this::report));
     }

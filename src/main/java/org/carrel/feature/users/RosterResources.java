@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.auth.Account;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.http.Answer;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
@@ -37,33 +36,20 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter;
-import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoint that previews or applies the import of a class list.
-public final class RosterResources {
-    private final UserAdministration users;
-    private final InvitationLinkBuilder linkBuilder;
-    private final Audit audit;
-    private final AppCatalog catalog;
-    private final InstantSource clock;
-
-    public RosterResources(
-            UserAdministration users,
-            InvitationLinkBuilder linkBuilder,
-            Audit audit,
-            AppCatalog catalog,
-            InstantSource clock) {
-        this.users = users;
-        this.linkBuilder = linkBuilder;
-        this.audit = audit;
-        this.catalog = catalog;
-        this.clock = clock;
-    }
+public record RosterResources(
+        UserAdministration users,
+        InvitationLinkBuilder linkBuilder,
+        Audit audit,
+        AppCatalog catalog,
+        InstantSource clock) {
+    /// Imports a class list.
+    public static final String ROSTER = ApiProtocol.ROOT + "/roster";
 
     public List<Route> routes() {
-        return List.of(Route.post(
-                        ApiProtocol.ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
+        return List.of(Route.post(ROSTER, "importUsers", "Import users from a class list (CSV) or a users file")
                 .requires(AccessRule.ADMIN_PASSWORD)
                 .fileBody("text/csv")
                 .parameter(
@@ -76,10 +62,7 @@ public final class RosterResources {
                         "add all imported users to the groups in this comma-separated list")
                 .parameter(
                         "mail", Parameter.Type.BOOLEAN, "email the invitation links to the addresses in the class list")
-                .answers(
-                        200,
-                        new Shape.Record(RosterInfo.class),
-                        "the response contains the import result for each line of the file")
+                .answers(200, RosterInfo.class, "the response contains the import result for each line of the file")
                 .fails(409, "no mail server is configured")
                 .fails(413, "the uploaded file is too large")
                 .handledBy(this::importUsers));
@@ -210,7 +193,7 @@ public final class RosterResources {
     }
 
     private void recordAudit(ApiCall apiCall, Step step, Audit.EventType what) {
-        audit.note(Entry.of(what, apiCall.caller().user(), Entry.OK)
+        audit.note(apiCall.auditEntry(what)
                 .with("user", step.user())
                 .with("groups", String.join(",", step.groups()))
                 .withRequest(apiCall.head()));

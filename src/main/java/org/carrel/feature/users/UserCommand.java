@@ -235,7 +235,7 @@ public final class UserCommand extends CommandWithSubcommands {
             OpenInvitationRequest request = new OpenInvitationRequest(
                     group, maxMembers, expires.map(TokenCommand::parseSeconds).orElse(null));
             OpenInvitation invitation =
-                    send(client -> client.post(ApiProtocol.OPEN_INVITATIONS, request, OpenInvitation.class));
+                    send(client -> client.post(UserResources.OPEN_INVITATIONS, request, OpenInvitation.class));
             printResult(invitation, invitation.link());
             if (!server.options.json)
                 printlnError("Anyone who has this link can create an account in the group " + group
@@ -250,7 +250,7 @@ public final class UserCommand extends CommandWithSubcommands {
                 throw new CommandException(
                         ExitCode.USAGE, "--end requires a valid group name, such as --group stats --end.");
             send(client -> {
-                client.delete(ApiProtocol.OPEN_INVITATIONS + "/" + group);
+                client.delete(UserResources.OPEN_INVITATIONS + "/" + group);
                 return group;
             });
             printResult(Map.of(), "Revoked all existing sign-up links for the group " + group + ".");

@@ -17,7 +17,6 @@ import org.carrel.cli.Formatting;
 import org.carrel.feature.users.roster.RosterInfo;
 import org.carrel.feature.users.roster.RosterLine;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -93,7 +92,7 @@ final class UserImportCommand extends ConsoleCommand {
         String encodedGroups = URLEncoder.encode(String.join(",", groups), StandardCharsets.UTF_8);
         String query = (groups.isEmpty() ? "" : "groups=" + encodedGroups + "&") + extraQuery;
         return client.postFile(
-                ApiProtocol.ROSTER + (query.isEmpty() ? "" : "?" + query), "text/csv", content, RosterInfo.class);
+                RosterResources.ROSTER + (query.isEmpty() ? "" : "?" + query), "text/csv", content, RosterInfo.class);
     }
 
     private boolean confirm(String question) {

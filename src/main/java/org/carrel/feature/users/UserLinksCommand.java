@@ -9,7 +9,6 @@ import java.util.Optional;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
-import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,7 +41,7 @@ final class UserLinksCommand extends ConsoleCommand {
         Response response = server.send(
                 environment(),
                 true,
-                client -> client.post(ApiProtocol.INVITATION_LINKS + query, Map.of(), Response.class));
+                client -> client.post(UserResources.INVITATION_LINKS + query, Map.of(), Response.class));
         if (server.options.json) printJson(response);
         else
             InvitationLink.print(

@@ -18,7 +18,6 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
@@ -29,22 +28,16 @@ import org.carrel.web.api.PasswordRequest;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ApiRefusal;
 import org.carrel.web.rest.Route;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints with which administrators manage users. Users who are defined in a users file are
 /// listed, but can be changed only in that file.
-public final class UserResources {
+public record UserResources(UserAdministration users, InvitationLinkBuilder linkBuilder, Audit audit) {
+    /// Manages the invitation links with which several people can sign up.
+    public static final String OPEN_INVITATIONS = ApiProtocol.ROOT + "/open-invitations";
+
+    public static final String INVITATION_LINKS = ApiProtocol.ROOT + "/invitation-links";
+
     private static final String USER_PATH = ApiProtocol.USERS + "/{user}";
-
-    private final UserAdministration users;
-    private final InvitationLinkBuilder linkBuilder;
-    private final Audit audit;
-
-    public UserResources(UserAdministration users, InvitationLinkBuilder linkBuilder, Audit audit) {
-        this.users = users;
-        this.linkBuilder = linkBuilder;
-        this.audit = audit;
-    }
 
     @FunctionalInterface
     private interface Change {
@@ -55,8 +48,8 @@ public final class UserResources {
         return List.of(
                 Route.get(ApiProtocol.USERS, "listUsers", "List all users, including disabled users")
                         .requires(AccessRule.ADMIN)
-                        .answers(200, new Shape.ListOf(UserInfo.class), "the response lists the users, sorted by name")
-                        .handledBy(_ -> ApiCall.json(200, new Items<>(list()))),
+                        .answersList(UserInfo.class, "the response lists the users, sorted by name")
+                        .handledBy(_ -> ApiCall.items(list())),
                 Route.post(
                                 ApiProtocol.USERS,
                                 "addUser",
@@ -64,10 +57,7 @@ public final class UserResources {
                                         + " invitation link so that the user can choose a password")
                         .requires(AccessRule.ADMIN_PASSWORD)
                         .requestBody(NewUserRequest.class)
-                        .answers(
-                                201,
-                                new Shape.Record(UserInvitation.class),
-                                "the user was added and now exists on all nodes")
+                        .answers(201, UserInvitation.class, "the user was added and now exists on all nodes")
                         .fails(409, "a user with this name already exists, or the user cannot be added")
                         .handledBy(this::add),
                 changeRoute("groups", "setGroups", "Add a user to groups or remove the user from groups")
@@ -100,11 +90,8 @@ public final class UserResources {
                                 applyChange(call, (user, _) -> users.service().enable(user))),
                 Route.post(USER_PATH + "/sign-out", "signOutUser", "Sign a user out of all browsers")
                         .requires(AccessRule.ADMIN_PASSWORD)
-                        .answers(
-                                204,
-                                new Shape.Nothing(),
-                                "the user was signed out of all browsers; their"
-                                        + " tokens and running app sessions are not affected")
+                        .answersNoContent("the user was signed out of all browsers; their"
+                                + " tokens and running app sessions are not affected")
                         .fails(404, "the user does not exist")
                         .handledBy(this::signOut),
                 Route.post(
@@ -114,19 +101,19 @@ public final class UserResources {
                         .requires(AccessRule.ADMIN_PASSWORD)
                         .answers(
                                 200,
-                                new Shape.Record(UserInvitation.class),
+                                UserInvitation.class,
                                 "the invitation link was created; the link is shown only in this response")
                         .fails(404, "the user does not exist, or can only be changed in a users file")
                         .fails(409, "the user signs in through an identity provider and has no password in Carrel")
                         .handledBy(this::invite),
                 Route.post(
-                                ApiProtocol.INVITATION_LINKS,
+                                INVITATION_LINKS,
                                 "inviteUsersAgain",
                                 "Create invitation links for all users who have no password yet, except administrators")
                         .requires(AccessRule.ADMIN_PASSWORD)
                         .parameter(
                                 "group", Route.Parameter.Type.TEXT, "create links only for the members of this group")
-                        .answers(200, new Shape.ListOf(UserInvitation.class), "the new links; earlier links stay valid")
+                        .answersList(UserInvitation.class, "the new links; earlier links stay valid")
                         .handledBy(this::inviteAgain),
                 Route.delete(
                                 USER_PATH,
@@ -134,7 +121,7 @@ public final class UserResources {
                                 "Remove a user. The user's app sessions are stopped. The user's"
                                         + " files are kept and can be handed over to another user")
                         .requires(AccessRule.ADMIN_PASSWORD)
-                        .answers(204, new Shape.Nothing(), "the user was removed and can no longer sign in")
+                        .answersNoContent("the user was removed and can no longer sign in")
                         .fails(404, "the user does not exist, or can only be changed in a users file")
                         .fails(409, "the user cannot be removed right now; the 'detail' field says why")
                         .handledBy(this::remove),
@@ -144,34 +131,34 @@ public final class UserResources {
                                 "Give a removed user's files and published apps to another user")
                         .requires(AccessRule.ADMIN_PASSWORD)
                         .requestBody(HandOverRequest.class)
-                        .answers(204, new Shape.Nothing(), "the files and apps now belong to the other user")
+                        .answersNoContent("the files and apps now belong to the other user")
                         .fails(409, "no removed user has this name, or the new owner does not exist")
                         .handledBy(this::handOver),
                 Route.post(
-                                ApiProtocol.OPEN_INVITATIONS,
+                                OPEN_INVITATIONS,
                                 "inviteMany",
                                 "Create an invitation link that lets the students in a class create their own accounts")
                         .requires(AccessRule.ADMIN_PASSWORD)
                         .requestBody(OpenInvitationRequest.class)
                         .answers(
                                 201,
-                                new Shape.Record(OpenInvitation.class),
+                                OpenInvitation.class,
                                 "the invitation link was created; the link is shown only in this response")
                         .handledBy(this::inviteMany),
                 Route.delete(
-                                ApiProtocol.OPEN_INVITATIONS + "/{group}",
+                                OPEN_INVITATIONS + "/{group}",
                                 "endInvitations",
                                 "Revoke a group's invitation links, so that students"
                                         + " can no longer use them to create accounts")
                         .requires(AccessRule.ADMIN_PASSWORD)
-                        .answers(204, new Shape.Nothing(), "the group's existing invitation links were revoked")
+                        .answersNoContent("the group's existing invitation links were revoked")
                         .handledBy(this::endInvitations));
     }
 
     private static Route.Builder changeRoute(String verb, String id, String summary) {
         return Route.post(USER_PATH + "/" + verb, id, summary)
                 .requires(AccessRule.ADMIN_PASSWORD)
-                .answers(200, new Shape.Record(UserInfo.class), "the updated user")
+                .answers(200, UserInfo.class, "the updated user")
                 .fails(404, "the user does not exist, or can only be changed in a users file")
                 .fails(409, "the user cannot be changed; the 'detail' field says why");
     }
@@ -243,9 +230,7 @@ public final class UserResources {
         if (users.service().user(user).isEmpty() && users.file().find(user).isEmpty())
             throw apiCall.refuse(404, "user not found: " + user + "; see GET " + ApiProtocol.USERS + " for all users");
         users.signOuts().signOutEverywhere(user, apiCall.head());
-        audit.note(Entry.of(EventType.SIGN_OUT, apiCall.caller().user(), Entry.OK)
-                .with("user", user)
-                .withRequest(apiCall.head()));
+        audit.note(apiCall.auditEntry(EventType.SIGN_OUT).with("user", user).withRequest(apiCall.head()));
         return Answer.empty(204);
     }
 
@@ -267,11 +252,8 @@ public final class UserResources {
                 .filter(user -> !user.groups().contains(Account.ADMIN_GROUP))
                 .toList();
         waiting.forEach(user -> recordAudit(apiCall, EventType.USER_INVITED, user.user(), user.groups()));
-        return ApiCall.json(
-                200,
-                new Items<>(waiting.stream()
-                        .map(user -> createInvitation(apiCall, user))
-                        .toList()));
+        return ApiCall.items(
+                waiting.stream().map(user -> createInvitation(apiCall, user)).toList());
     }
 
     private Answer inviteMany(ApiCall apiCall) throws IOException {
@@ -313,7 +295,7 @@ public final class UserResources {
     }
 
     private static Entry auditEntry(ApiCall apiCall, EventType what, Object user, Set<String> groups) {
-        return Entry.of(what, apiCall.caller().user(), Entry.OK)
+        return apiCall.auditEntry(what)
                 .with("user", user)
                 .with("groups", String.join(",", groups.stream().sorted().toList()))
                 .withRequest(apiCall.head());

@@ -1,10 +1,8 @@
 package org.carrel.web.api;
 
-import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
-import org.carrel.domain.DurationFormat;
 
 /// Defines the paths and other constants of the REST API that the server and the client share.
 public final class ApiProtocol {
@@ -19,34 +17,18 @@ public final class ApiProtocol {
     /// Lists the revoked nodes, from which no node accepts connections.
     public static final String REVOKED_NODES = ROOT + "/shut-out";
     public static final String SERVICES = ROOT + "/services";
-    /// Lists the connections to TCP fronts.
-    public static final String CONNECTIONS = ROOT + "/connections";
-    /// Lists the pools of cloud instances.
-    public static final String POOLS = ROOT + "/pools";
-    /// Lists the cloud instances that are assigned to the caller.
-    public static final String MACHINES = ROOT + "/machines";
+    /// The homes feature serves this path. It is declared here because `carrel start` also uses it.
     public static final String HOMES = ROOT + "/homes";
     public static final String QUOTAS = ROOT + "/quotas";
-    /// Returns reports from the usage ledger.
-    public static final String USAGE = ROOT + "/usage";
     public static final String TIMELINE = ROOT + "/timeline";
     public static final String ALERTS = ROOT + "/troubles";
     public static final String GUESTS = ROOT + "/guests";
     public static final String EVENTS = ROOT + "/events";
-    /// Manages the notices that are shown to all users.
-    public static final String NOTICES = ROOT + "/notices";
-
-    public static final String COURSES = ROOT + "/courses";
-    public static final String COURSE_OPTIONS = ROOT + "/course-options";
-    /// Manages the apps that users have published.
-    public static final String PUBLISHED = ROOT + "/published";
 
     public static final String TOKENS = ROOT + "/tokens";
     public static final String SIGNED_TOKENS = ROOT + "/signed-tokens";
     /// Creates invitations for new nodes. Available only on the node's local socket.
     public static final String INVITATIONS = ROOT + "/invitations";
-    /// Creates backups. Available only on the node's local socket.
-    public static final String BACKUPS = ROOT + "/backups";
     /// The roles that a node can have.
     public static final List<String> ROLES = List.of("agent", "gateway");
     public static final String OPENAPI = ROOT + "/openapi.json";
@@ -60,21 +42,11 @@ public final class ApiProtocol {
     /// The header in which a page sends the token that it received from `CONFIRMATION`.
     public static final String CONFIRMATION_HEADER = "X-Carrel-Confirmation";
     public static final String USERS = ROOT + "/users";
-    /// Imports a class list.
-    public static final String ROSTER = ROOT + "/roster";
-    public static final String INVITATION_LINKS = ROOT + "/invitation-links";
-    /// Manages the invitation links with which several people can sign up.
-    public static final String OPEN_INVITATIONS = ROOT + "/open-invitations";
     /// The header in which a page sends its CSRF token.
     public static final String CSRF_HEADER = "X-Carrel-Token";
     public static final String PROBLEM_TYPE = "application/problem+json";
 
     private ApiProtocol() {}
-
-    /// Formats a duration for display, in the same way as the server's messages.
-    public static String formatDuration(Duration duration) {
-        return DurationFormat.format(duration);
-    }
 
     /// Returns a time zone ID that browsers accept. Browsers do not accept `Z` or `GMT+02:00`.
     public static String zoneId(ZoneId zone) {

@@ -29,32 +29,4 @@ public record AppInfo(
         @Nullable String category,
         @Nullable List<ChoiceInfo> choices,
         @Nullable Boolean managed,
-        @Nullable Boolean adminsEnter) {
-    /// Creates an entry for an app that has no choices and that the caller does not manage.
-    public AppInfo(
-            String id,
-            String kind,
-            String title,
-            String description,
-            String startUrl,
-            boolean available,
-            @Nullable String obstacle,
-            @Nullable String logoUrl,
-            @Nullable Long usualStartMs,
-            @Nullable String category) {
-        this(
-                id,
-                kind,
-                title,
-                description,
-                startUrl,
-                available,
-                obstacle,
-                logoUrl,
-                usualStartMs,
-                category,
-                null,
-                null,
-                null);
-    }
-}
+        @Nullable Boolean adminsEnter) {}

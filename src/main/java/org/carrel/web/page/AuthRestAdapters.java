@@ -90,29 +90,17 @@ public final class AuthRestAdapters {
         return new TokenService() {
             @Override
             public TokenAnswer create(UserId user, Set<Scope> scopes, Duration lifetime) {
-                try {
-                    return tokens.create(user, scopes, lifetime);
-                } catch (IOException disk) {
-                    throw writeFailure("could not save the token", disk);
-                }
+                return write("could not save the token", () -> tokens.create(user, scopes, lifetime));
             }
 
             @Override
             public Optional<TokenAnswer> register(UserId user, Set<Scope> scopes, Duration lifetime, String digest) {
-                try {
-                    return tokens.registerDigest(user, scopes, lifetime, digest);
-                } catch (IOException disk) {
-                    throw writeFailure("could not save the token", disk);
-                }
+                return write("could not save the token", () -> tokens.registerDigest(user, scopes, lifetime, digest));
             }
 
             @Override
             public Optional<TokenAnswer> registerSigned(UserId user, String digest, ClientKey key) {
-                try {
-                    return tokens.registerSigned(user, digest, key);
-                } catch (IOException disk) {
-                    throw writeFailure("could not save the token", disk);
-                }
+                return write("could not save the token", () -> tokens.registerSigned(user, digest, key));
             }
 
             @Override
@@ -122,18 +110,22 @@ public final class AuthRestAdapters {
 
             @Override
             public boolean revoke(UserId user, String id) {
-                try {
-                    return tokens.revoke(user, id);
-                } catch (IOException disk) {
-                    throw writeFailure("could not revoke the token", disk);
-                }
+                return write("could not revoke the token", () -> tokens.revoke(user, id));
             }
         };
     }
 
-    private static UncheckedIOException writeFailure(String what, IOException cause) {
-        return cause instanceof WriteRefused
-                ? new UncheckedIOException(what + ": " + cause.getMessage(), cause)
-                : WriteFault.toUserError(what, cause);
+    private interface TokenChange<T> {
+        T apply() throws IOException;
+    }
+
+    private static <T> T write(String failure, TokenChange<T> change) {
+        try {
+            return change.apply();
+        } catch (WriteRefused refused) {
+            throw new UncheckedIOException(failure + ": " + refused.getMessage(), refused);
+        } catch (IOException disk) {
+            throw WriteFault.toUserError(failure, disk);
+        }
     }
 }

@@ -29,6 +29,10 @@ record EndedPages(PageResponses responses, PortalLinks links, SessionLookup look
     }
 
     Answer.Whole endedPage(Request request, Session session, End end, String portal, String web) {
+        return endedPage(request, session, end, portal + links.restartPath(session, request.head()), portal, web);
+    }
+
+    Answer.Whole endedPage(Request request, Session session, End end, String startUrl, String portal, String web) {
         EndedFacts facts = new EndedFacts(
                 responses.title(),
                 lookup.titleOf(session.app()),
@@ -36,7 +40,7 @@ record EndedPages(PageResponses responses, PortalLinks links, SessionLookup look
                 session.state() instanceof SessionState.Ended ended ? ended.at() : null,
                 lookup.lastLines(request, session, end),
                 lookup.appOwners(session),
-                portal + links.restartPath(session, request.head()),
+                startUrl,
                 portal + "/",
                 session.owner().value());
         return responses.writer().statusPage(request.head(), 410, facts, web);

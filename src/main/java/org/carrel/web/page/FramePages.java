@@ -184,14 +184,14 @@ record FramePages(
     /// @param web the base path of the static files
     /// @return empty if another handler should respond
     Optional<Answer> unavailablePage(
-            Request request, Destination.InSession destination, ProxyFailure hindrance, String portal, String web) {
+            Request request, Destination.InSession destination, ProxyFailure failure, String portal, String web) {
         RequestHead head = request.head();
         Optional<App> embedded = lookup.views()
                 .current()
                 .session(destination.id())
                 .flatMap(it -> lookup.findEmbeddableApp(it.app().value()));
         if (embedded.isEmpty())
-            return hindrance instanceof ProxyFailure.Unauthenticated || hindrance instanceof Verdict.Absent
+            return failure instanceof ProxyFailure.Unauthenticated || failure instanceof Verdict.Absent
                     ? Optional.of(newWindowPage(head, SafePath.orRoot(Navigation.target(head)), web))
                     : Optional.empty();
         App app = embedded.get();
@@ -199,7 +199,7 @@ record FramePages(
         Function<String, PageModel> model =
                 state -> PageModel.of(state, app.title(), web).withButton(start);
         return Optional.of(
-                switch (hindrance) {
+                switch (failure) {
                     case ProxyFailure.Unauthenticated _
                     when destination.ownOrigin() -> handOver.start(head, destination.origin());
                     case ProxyFailure.Unauthenticated _ -> PageWriter.redirect(302, start);

@@ -192,22 +192,7 @@ public interface PageFacts {
             List<StoppableSession> instead,
             @Nullable Me me)
             implements PageFacts {
-        /// Creates a notice without a user menu.
-        public NoticeFacts(
-                String title,
-                int status,
-                String kind,
-                String heading,
-                String text,
-                String nextUrl,
-                String nextText,
-                @Nullable Long retryAfterSeconds,
-                @Nullable QueueStatus waits,
-                List<StoppableSession> instead) {
-            this(title, status, kind, heading, text, nextUrl, nextText, retryAfterSeconds, waits, instead, null);
-        }
-
-        /// Creates a notice without a queue status or sessions to stop.
+        /// Creates a notice without a user menu, a queue status or sessions to stop.
         public NoticeFacts(
                 String title,
                 int status,
@@ -217,7 +202,7 @@ public interface PageFacts {
                 String nextUrl,
                 String nextText,
                 @Nullable Long retryAfterSeconds) {
-            this(title, status, kind, heading, text, nextUrl, nextText, retryAfterSeconds, null, List.of());
+            this(title, status, kind, heading, text, nextUrl, nextText, retryAfterSeconds, null, List.of(), null);
         }
 
         /// A session that the user can stop.

@@ -96,6 +96,14 @@ public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
         return writer.page(request.head(), status, facts).with("Retry-After", Long.toString(seconds));
     }
 
+    /// Returns the page that shows a user's position in a queue.
+    public Answer.Whole queuePage(
+            Request request, String kind, String reason, long retrySeconds, NoticeFacts.QueueStatus queue) {
+        NoticeFacts facts = new NoticeFacts(
+                title(), 503, kind, "You are waiting", reason, "", "", retrySeconds, queue, List.of(), null);
+        return writer.statusPage(request.head(), 503, facts);
+    }
+
     public Answer.Whole notFound(Request request) {
         return refusal(
                 request,

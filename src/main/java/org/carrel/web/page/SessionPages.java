@@ -43,7 +43,7 @@ public final class SessionPages {
         VisitorPageWriter writer = new VisitorPageWriter(responses.writer());
         EndedPages endedPages = new EndedPages(responses, links, lookup);
         bookmarks = new BookmarkRedirect(links, lookup);
-        start = new StartPages(responses, links, lookup, actions, auth, settings, machineApps);
+        start = new StartPages(responses, links, lookup, endedPages, actions, auth, settings, machineApps);
         join = new JoinPages(responses, links, lookup, actions, auth);
         visitorPages = new VisitorPages(links, lookup, actions, auth, settings, writer);
         handOver = new OriginHandoverPages(

@@ -36,11 +36,11 @@ record SessionUnavailablePages(
     /// How often the page retries while a cloud instance is booting.
     private static final Duration BOOT_RETRY_INTERVAL = Duration.ofSeconds(5);
 
-    Answer answer(Request request, Destination.InSession destination, ProxyFailure hindrance)
+    Answer answer(Request request, Destination.InSession destination, ProxyFailure failure)
             throws InterruptedException {
-        boolean isClosed = hindrance instanceof Verdict.Gone
-                || hindrance instanceof Verdict.Absent
-                || hindrance instanceof ProxyFailure.Unauthenticated && !destination.ownOrigin();
+        boolean isClosed = failure instanceof Verdict.Gone
+                || failure instanceof Verdict.Absent
+                || failure instanceof ProxyFailure.Unauthenticated && !destination.ownOrigin();
         Optional<Answer> bookmark = isClosed
                 ? new BookmarkRedirect(links, lookup).of(request, destination.id(), Navigation.target(request.head()))
                 : Optional.empty();
@@ -48,27 +48,23 @@ record SessionUnavailablePages(
         Optional<Session> visit = visitorPages.findVisitorSession(destination.id());
         Optional<Answer> special = visit.isEmpty() && Navigation.isFrame(request.head())
                 ? frames.unavailablePage(
-                        request,
-                        destination,
-                        hindrance,
-                        portalOrigin(request, destination),
-                        staticBasePath(destination))
+                        request, destination, failure, portalOrigin(request, destination), staticBasePath(destination))
                 : visit.flatMap(it -> visitorPages.unavailablePage(
-                        request, destination, it, hindrance, portalOrigin(request, destination)));
-        return special.isPresent() ? special.get() : defaultResponse(request, destination, hindrance);
+                        request, destination, it, failure, portalOrigin(request, destination)));
+        return special.isPresent() ? special.get() : defaultResponse(request, destination, failure);
     }
 
-    private Answer defaultResponse(Request request, Destination.InSession destination, ProxyFailure hindrance)
+    private Answer defaultResponse(Request request, Destination.InSession destination, ProxyFailure failure)
             throws InterruptedException {
-        boolean noResponse = hindrance instanceof Verdict.Unreachable
-                || hindrance instanceof ProxyFailure.NotResponding
-                || hindrance instanceof ProxyFailure.ConnectionClosed;
+        boolean noResponse = failure instanceof Verdict.Unreachable
+                || failure instanceof ProxyFailure.NotResponding
+                || failure instanceof ProxyFailure.ConnectionClosed;
         if (noResponse && lookup.isUnreachable(destination.id())) {
             Optional<Session> own =
                     request.principal().flatMap(principal -> lookup.findOwnSession(destination.id(), principal));
             if (own.isPresent()) return nodeUnreachable(request, destination, own.get());
         }
-        return switch (hindrance) {
+        return switch (failure) {
             case ProxyFailure.Unauthenticated(var identity) -> notSignedIn(request, destination, identity);
             case Verdict.NotYet(var session) -> stillStarting(request, destination, session);
             case Verdict.Booting() -> booting(request, destination);

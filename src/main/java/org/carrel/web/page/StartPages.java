@@ -31,7 +31,6 @@ import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.page.PageFacts.ConsentFacts;
-import org.carrel.web.page.PageFacts.EndedFacts;
 import org.carrel.web.page.PageFacts.NodeUnreachableFacts;
 import org.carrel.web.page.PageFacts.NoticeFacts;
 import org.carrel.web.page.PageFacts.WaitingFacts;
@@ -49,6 +48,7 @@ record StartPages(
         PageResponses responses,
         PortalLinks links,
         SessionLookup lookup,
+        EndedPages endedPages,
         SessionActions actions,
         Auth auth,
         PortalSettings settings,
@@ -113,7 +113,11 @@ record StartPages(
         if (session.isEmpty()) return responses.notFound(request);
         return switch (session.get().state()) {
             case SessionState.Ready _ -> redirectToSession(request, session.get());
-            case SessionState.Ended ended -> ended(request, session.get(), ended);
+            case SessionState.Ended ended -> {
+                String startUrl = deepLink(request)
+                        .appendTo(PortalLinks.startPath(session.get().key()));
+                yield endedPages.endedPage(request, session.get(), ended.end(), startUrl, "", "/web");
+            }
             case SessionState.Reserved _, SessionState.Starting _, SessionState.Draining _ ->
                 responses.writer().page(request.head(), 200, waitingFacts(request, principal, session.get()));
         };
@@ -325,18 +329,10 @@ record StartPages(
                 mayGoElsewhere ? here + "&" + DeepLink.ELSEWHERE + "=1" : null,
                 resource,
                 key.owner().value());
-        NoticeFacts facts = new NoticeFacts(
-                responses.title(),
-                503,
-                reason.word(),
-                "You are waiting",
-                reason.sentence(),
-                "",
-                "",
-                Math.max(1, waiting.retryAfter().toSeconds()),
-                waits,
-                List.of());
-        return responses.writer().statusPage(request.head(), 503, facts).with("Retry-After", "2");
+        long retrySeconds = Math.max(1, waiting.retryAfter().toSeconds());
+        return responses
+                .queuePage(request, reason.word(), reason.sentence(), retrySeconds, waits)
+                .with("Retry-After", "2");
     }
 
     /// Returns the query string for the node and options of a queued request, or `""` if none were selected.
@@ -368,7 +364,8 @@ record StartPages(
                 "Back to your sessions",
                 null,
                 null,
-                own);
+                own,
+                null);
         return responses.writer().statusPage(request.head(), 409, facts);
     }
 
@@ -390,20 +387,5 @@ record StartPages(
                 links.deepLinkPath(session, request.head()),
                 lookup.appOwners(session),
                 responses.me(request, principal));
-    }
-
-    private Answer ended(Request request, Session session, SessionState.Ended ended) {
-        SessionKey key = session.key();
-        EndedFacts facts = new EndedFacts(
-                responses.title(),
-                lookup.titleOf(key.app()),
-                ended.end().sentence(),
-                ended.at(),
-                lookup.lastLines(request, session, ended.end()),
-                lookup.appOwners(session),
-                deepLink(request).appendTo(PortalLinks.startPath(key)),
-                "/",
-                key.owner().value());
-        return responses.writer().statusPage(request.head(), 410, facts);
     }
 }

@@ -270,14 +270,10 @@ final class VisitorPages {
     /// @param portal the portal's origin, or an empty string on the portal's own host
     /// @return empty if another handler should respond
     Optional<Answer> unavailablePage(
-            Request request,
-            Destination.InSession destination,
-            Session session,
-            ProxyFailure hindrance,
-            String portal) {
+            Request request, Destination.InSession destination, Session session, ProxyFailure failure, String portal) {
         if (!Navigation.wantsVisitorPage(request.head())) return Optional.empty();
         String web = destination.ownOrigin() ? destination.prefix() + Addresses.RESERVED_PREFIX + "/web" : "/web";
-        return switch (hindrance) {
+        return switch (failure) {
             case Verdict.NotYet _ -> Optional.of(starting(request.head(), destination, session, web));
             case Verdict.Gone(var end) -> Optional.of(endedPage(request.head(), session, end, web, portal));
             case Verdict.Unreachable _, ProxyFailure.NotResponding _, ProxyFailure.ConnectionClosed _ -> {

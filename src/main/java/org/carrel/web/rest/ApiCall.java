@@ -3,13 +3,16 @@ package org.carrel.web.rest;
 import java.io.IOException;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.auth.identity.UserStatuses;
+import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
+import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
@@ -127,6 +130,15 @@ public record ApiCall(
 
     public static Answer.Whole json(int status, Object value) {
         return Answer.json(status, Json.bytes(value)).with("Cache-Control", "no-store");
+    }
+
+    public static Answer.Whole items(List<?> items) {
+        return json(200, new Items<>(items));
+    }
+
+    /// Starts the audit entry for an action that the caller has completed.
+    public Audit.Entry auditEntry(Audit.EventType type) {
+        return Audit.Entry.of(type, caller().user(), Audit.Entry.OK);
     }
 
     private boolean isJson() {

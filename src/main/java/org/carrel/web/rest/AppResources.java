@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.config.catalog.AppCatalog.Entry;
 import org.carrel.config.catalog.AppCatalog.Logo;
@@ -30,31 +29,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoints for the app catalog. Apps whose audience does not include the caller are treated as
 /// nonexistent.
-public final class AppResources {
-    private final AppCatalog appCatalog;
-    private final Sessions sessions;
-    private final Starts starts;
-    private final ChoiceMapper choices;
-
-    public AppResources(AppCatalog appCatalog, Sessions sessions, Starts starts, ChoiceMapper choices) {
-        this.appCatalog = appCatalog;
-        this.sessions = sessions;
-        this.starts = starts;
-        this.choices = choices;
-    }
+public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts starts, ChoiceMapper choices) {
 
     public List<Route> routes() {
         return List.of(
                 Route.get(ApiProtocol.APPS, "listApps", "List the apps that you can start")
                         .requires(AccessRule.USE)
-                        .answers(
-                                200,
-                                new Shape.ListOf(AppInfo.class),
-                                "the response lists the apps, in the same order as in the app catalog")
+                        .answersList(
+                                AppInfo.class, "the response lists the apps, in the same order as in the app catalog")
                         .handledBy(this::list),
                 Route.get(ApiProtocol.APPS + "/{id}", "getApp", "Get an app")
                         .requires(AccessRule.USE)
-                        .answers(200, new Shape.Record(AppInfo.class), "the app")
+                        .answers(200, AppInfo.class, "the app")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .handledBy(this::get),
                 Route.get(
@@ -67,9 +53,8 @@ public final class AppResources {
                                 Type.TEXT,
                                 "list the startup options that you have already selected,"
                                         + " as NAME=VALUE pairs. Example: size=large,r=4.5")
-                        .answers(
-                                200,
-                                new Shape.ListOf(ChoiceInfo.class),
+                        .answersList(
+                                ChoiceInfo.class,
                                 "the response lists the app's startup options, in the same order as in the settings file")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .handledBy(this::choices),
@@ -87,16 +72,14 @@ public final class AppResources {
     }
 
     private Answer list(ApiCall apiCall) {
-        return ApiCall.json(
-                200,
-                new Items<>(Stream.concat(
-                                appCatalog.entries().stream()
-                                        .filter(entry -> AccessPolicy.mayStart(apiCall.caller(), entry.app()))
-                                        .map(entry -> info(entry, apiCall.caller())),
-                                appCatalog.machines().stream()
-                                        .filter(app -> app.audience().includes(apiCall.caller()))
-                                        .map(this::info))
-                        .toList()));
+        return ApiCall.items(Stream.concat(
+                        appCatalog.entries().stream()
+                                .filter(entry -> AccessPolicy.mayStart(apiCall.caller(), entry.app()))
+                                .map(entry -> info(entry, apiCall.caller())),
+                        appCatalog.machines().stream()
+                                .filter(app -> app.audience().includes(apiCall.caller()))
+                                .map(this::info))
+                .toList());
     }
 
     private Answer get(ApiCall apiCall) {
@@ -117,10 +100,8 @@ public final class AppResources {
                 .app();
         Selection chosen = SelectionParser.parse(apiCall, app);
         SessionKey key = new SessionKey(apiCall.caller().user(), app.id(), SessionKey.DEFAULT_NAME);
-        return ApiCall.json(
-                200,
-                new Items<>(
-                        choices.toInfo(app, apiCall.caller(), chosen, with -> Optional.of(starts.outlook(key, with)))));
+        return ApiCall.items(
+                choices.toInfo(app, apiCall.caller(), chosen, with -> Optional.of(starts.outlook(key, with))));
     }
 
     private Answer logo(ApiCall apiCall) throws IOException {
@@ -189,7 +170,10 @@ public final class AppResources {
                 null,
                 logoUrl(app.id()),
                 null,
-                app.category().orElse(null));
+                app.category().orElse(null),
+                null,
+                null,
+                null);
     }
 
     private @Nullable String logoUrl(AppId app) {

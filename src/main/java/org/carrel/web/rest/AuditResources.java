@@ -19,22 +19,14 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.AuditInfo;
 import org.carrel.web.api.AuditInfo.AuditEntryInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoint with which administrators read the audit log of all nodes.
-public final class AuditResources {
+///
+/// @param zone the time zone that determines day boundaries
+public record AuditResources(AuditTrail trail, ZoneId zone) {
     private static final int DEFAULT_LIMIT = 100;
     private static final List<String> EVENT_TYPES =
             Stream.of(EventType.values()).map(EventType::word).toList();
-
-    private final AuditTrail trail;
-    private final ZoneId zone;
-
-    /// @param zone the time zone that determines day boundaries
-    public AuditResources(AuditTrail trail, ZoneId zone) {
-        this.trail = trail;
-        this.zone = zone;
-    }
 
     public List<Route> routes() {
         return List.of(Route.get(ApiProtocol.AUDIT, "audit", "List the audit log entries of all nodes, newest first")
@@ -59,7 +51,7 @@ public final class AuditResources {
                         Type.INTEGER,
                         "set the maximum number of entries to return, from 1 to " + AuditQuery.MAX_LIMIT + "; default: "
                                 + DEFAULT_LIMIT)
-                .answers(200, new Shape.Record(AuditInfo.class), "the audit log entries")
+                .answers(200, AuditInfo.class, "the audit log entries")
                 .handledBy(this::list));
     }
 

@@ -16,27 +16,13 @@ import org.carrel.domain.user.Owner;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.HistoryInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoint that lists the sessions that ended in the last month. Users see their own sessions, and
 /// administrators see all sessions.
-public final class HistoryResources {
+///
+/// @param zone the time zone that determines day boundaries
+public record HistoryResources(History history, Views views, AppCatalog catalog, SessionMapper mapper, ZoneId zone) {
     private static final int DEFAULT_LIMIT = 50;
-
-    private final History history;
-    private final Views views;
-    private final AppCatalog catalog;
-    private final SessionMapper mapper;
-    private final ZoneId zone;
-
-    /// @param zone the time zone that determines day boundaries
-    public HistoryResources(History history, Views views, AppCatalog catalog, SessionMapper mapper, ZoneId zone) {
-        this.history = history;
-        this.views = views;
-        this.catalog = catalog;
-        this.mapper = mapper;
-        this.zone = zone;
-    }
 
     public List<Route> routes() {
         return List.of(Route.get(
@@ -64,7 +50,7 @@ public final class HistoryResources {
                         Type.INTEGER,
                         "set the maximum number of sessions to return, from 1 to " + HistoryQuery.MAX_LIMIT
                                 + "; default: " + DEFAULT_LIMIT)
-                .answers(200, new Shape.Record(HistoryInfo.class), "the sessions")
+                .answers(200, HistoryInfo.class, "the sessions")
                 .handledBy(this::list));
     }
 

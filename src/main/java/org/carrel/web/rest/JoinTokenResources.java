@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
@@ -16,23 +15,14 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.InvitationAnswer;
 import org.carrel.web.api.InvitationRequest;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoint that creates join tokens for new nodes. A node can act on behalf of every user, which
 /// exceeds the rights of a portal administrator. Tokens are therefore issued only through the node's local socket,
 /// whose callers can already read the cluster key.
-public final class JoinTokenResources {
+public record JoinTokenResources(Invites invites, Audit audit) {
     private static final long MIN_LIFETIME_SECONDS = 60;
     private static final long MAX_LIFETIME_SECONDS = 86_400;
     private static final long DEFAULT_LIFETIME_SECONDS = 900;
-
-    private final Invites invites;
-    private final Audit audit;
-
-    public JoinTokenResources(Invites invites, Audit audit) {
-        this.invites = invites;
-        this.audit = audit;
-    }
 
     public List<Route> routes() {
         return List.of(Route.post(
@@ -42,10 +32,7 @@ public final class JoinTokenResources {
                                 + " request must be sent to an existing node's local socket")
                 .requires(AccessRule.ADMIN)
                 .requestBody(InvitationRequest.class)
-                .answers(
-                        201,
-                        new Shape.Record(InvitationAnswer.class),
-                        "the token was created; the token is shown only in this response")
+                .answers(201, InvitationAnswer.class, "the token was created; the token is shown only in this response")
                 .fails(409, "this node cannot issue join tokens")
                 .fails(429, "the maximum number of valid join tokens has been reached")
                 .handledBy(this::invite));
@@ -71,7 +58,7 @@ public final class JoinTokenResources {
             throw apiCall.refuse(400, "roles: must be one or both of " + String.join(", ", ApiProtocol.ROLES));
         return switch (invites.invite(Duration.ofSeconds(seconds), Set.copyOf(roles))) {
             case Invited.Token token -> {
-                audit.note(Entry.of(EventType.NODE_INVITED, apiCall.caller().user(), Entry.OK)
+                audit.note(apiCall.auditEntry(EventType.NODE_INVITED)
                         .with("token", token.id())
                         .with("expires", token.expires())
                         .with("roles", String.join(",", roles))

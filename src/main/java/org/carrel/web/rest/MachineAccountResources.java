@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MachineAccountInfo;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoint that shows which system account would run a user's sessions on each node, even before the
 /// user's first sign-in. Nodes must respond within `TIMEOUT`.
@@ -25,10 +23,7 @@ public record MachineAccountResources(Views views, Nodes nodes) {
                         "listMachineAccounts",
                         "Show which Linux account would run a user's sessions on each node")
                 .requires(AccessRule.ADMIN)
-                .answers(
-                        200,
-                        new Shape.ListOf(MachineAccountInfo.class),
-                        "the response lists the user's Linux account on each node")
+                .answersList(MachineAccountInfo.class, "the response lists the user's Linux account on each node")
                 .fails(400, "the user name is invalid")
                 .handledBy(this::list));
     }
@@ -41,6 +36,6 @@ public record MachineAccountResources(Views views, Nodes nodes) {
         responses
                 .unreachable()
                 .forEach(node -> all.add(new MachineAccountInfo(node.value(), "unknown (the node is not responding)")));
-        return ApiCall.json(200, new Items<>(all));
+        return ApiCall.items(all);
     }
 }

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.cluster.Nodes;
@@ -20,32 +19,20 @@ import org.carrel.domain.node.Metadata;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MetadataInfo;
 import org.carrel.web.api.MetadataRequest;
-import org.carrel.web.rest.Route.Shape;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Provides the REST endpoints for node metadata, which consists of small key-value pairs that each node stores on its
 /// own disk.
-public final class MetadataResources {
+public record MetadataResources(Views views, Nodes nodes, Audit audit) {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataResources.class);
     private static final String METADATA_PATH = ApiProtocol.NODES + "/{name}/metadata";
 
-    private final Views views;
-    private final Nodes nodes;
-    private final Audit audit;
-
-    public MetadataResources(Views views, Nodes nodes, Audit audit) {
-        this.views = views;
-        this.nodes = nodes;
-        this.audit = audit;
-    }
-
     public List<Route> routes() {
-        Shape all = new Shape.Record(MetadataInfo.class);
         return List.of(
                 Route.get(METADATA_PATH, "getMetadata", "Get a node's metadata directly from that node")
                         .requires(AccessRule.ADMIN)
-                        .answers(200, all, "the response contains all metadata entries of the node")
+                        .answers(200, MetadataInfo.class, "the response contains all metadata entries of the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
                         .handledBy(apiCall -> applyChange(apiCall, Metadata.Change.NOTHING)),
@@ -57,7 +44,7 @@ public final class MetadataResources {
                         .requestBody(MetadataRequest.class)
                         .answers(
                                 200,
-                                all,
+                                MetadataInfo.class,
                                 "the metadata was changed; the response contains all metadata entries of the node")
                         .fails(404, "the node does not exist")
                         .fails(409, "the change would exceed the maximum number of metadata entries")
@@ -75,7 +62,7 @@ public final class MetadataResources {
                 change.set().keySet(),
                 change.remove(),
                 apiCall.caller().user());
-        audit.note(Entry.of(EventType.NODE_METADATA, apiCall.caller().user(), Entry.OK)
+        audit.note(apiCall.auditEntry(EventType.NODE_METADATA)
                 .with("node", node)
                 .with("set", new TreeMap<>(change.set()))
                 .with("removed", change.remove())

@@ -10,7 +10,6 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Members.ForgetResult;
 import org.carrel.cluster.NodeRevocationService;
@@ -28,57 +27,35 @@ import org.carrel.web.api.HappenedInfo;
 import org.carrel.web.api.NodeInfo;
 import org.carrel.web.api.NodeList;
 import org.carrel.web.api.TroubleInfo;
-import org.carrel.web.rest.Route.Shape;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Provides the REST endpoints that list, drain and remove nodes, and that list the alerts for administrators.
-public final class NodeResources {
+public record NodeResources(
+        Views views,
+        NodeMapper mapper,
+        NodeTimeline nodeTimeline,
+        Nodes nodes,
+        Members members,
+        NodeRevocationService revocations,
+        Audit audit,
+        AlertSource alerts) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeResources.class);
     private static final String NODE_PATH = ApiProtocol.NODES + "/{name}";
 
-    private final Views views;
-    private final NodeMapper mapper;
-    private final NodeTimeline nodeTimeline;
-    private final Nodes nodes;
-    private final Members members;
-    private final NodeRevocationService revocations;
-    private final Audit audit;
-    private final AlertSource alerts;
-
-    public NodeResources(
-            Views views,
-            NodeMapper mapper,
-            NodeTimeline nodeTimeline,
-            Nodes nodes,
-            Members members,
-            NodeRevocationService revocations,
-            Audit audit,
-            AlertSource alerts) {
-        this.mapper = mapper;
-        this.nodeTimeline = nodeTimeline;
-        this.members = members;
-        this.revocations = revocations;
-        this.audit = audit;
-        this.alerts = alerts;
-        this.views = views;
-        this.nodes = nodes;
-    }
-
     public List<Route> routes() {
-        Shape one = new Shape.Record(NodeInfo.class);
         return List.of(
                 Route.get(ApiProtocol.NODES, "listNodes", "List the nodes")
                         .requires(AccessRule.USE)
                         .answers(
                                 200,
-                                new Shape.Record(NodeList.class),
+                                NodeList.class,
                                 "the response lists the nodes. The list is"
                                         + " complete only if the 'missing' field is empty")
                         .handledBy(this::list),
                 Route.get(NODE_PATH, "getNode", "Get a node")
                         .requires(AccessRule.USE)
-                        .answers(200, one, "the node")
+                        .answers(200, NodeInfo.class, "the node")
                         .fails(404, "the node does not exist")
                         .handledBy(this::get),
                 Route.post(
@@ -86,13 +63,13 @@ public final class NodeResources {
                                 "drainNode",
                                 "Drain a node: it accepts no new sessions, and existing sessions keep running")
                         .requires(AccessRule.ADMIN)
-                        .answers(200, one, "the node")
+                        .answers(200, NodeInfo.class, "the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
                         .handledBy(apiCall -> drain(apiCall, true)),
                 Route.post(NODE_PATH + "/undrain", "undrainNode", "Let a drained node accept new sessions again")
                         .requires(AccessRule.ADMIN)
-                        .answers(200, one, "the node")
+                        .answers(200, NodeInfo.class, "the node")
                         .fails(404, "the node does not exist")
                         .fails(503, "the node is not responding")
                         .handledBy(apiCall -> drain(apiCall, false)),
@@ -104,7 +81,7 @@ public final class NodeResources {
                         .requestBody(ForgetRequest.class)
                         .answers(
                                 202,
-                                one,
+                                NodeInfo.class,
                                 "the node was removed, and the other nodes will update their node lists shortly")
                         .fails(404, "the node does not exist")
                         .fails(
@@ -114,24 +91,21 @@ public final class NodeResources {
                         .handledBy(this::forget),
                 Route.get(ApiProtocol.TIMELINE, "timeline", "List recent node events, newest first")
                         .requires(AccessRule.USE)
-                        .answers(
-                                200,
-                                new Shape.ListOf(HappenedInfo.class),
-                                "the response lists at most " + NodeTimeline.MAX_EVENTS + " events")
-                        .handledBy(_ -> ApiCall.json(200, new Items<>(nodeTimeline.events()))),
+                        .answersList(
+                                HappenedInfo.class, "the response lists at most " + NodeTimeline.MAX_EVENTS + " events")
+                        .handledBy(_ -> ApiCall.items(nodeTimeline.events())),
                 Route.get(
                                 ApiProtocol.GUESTS,
                                 "listGuests",
                                 "List users who are working directly on the nodes, outside of Carrel sessions")
                         .requires(AccessRule.ADMIN)
-                        .answers(
-                                200,
-                                new Shape.ListOf(GuestInfo.class),
+                        .answersList(
+                                GuestInfo.class,
                                 "the response lists the users who are signed in directly to RStudio Server")
-                        .handledBy(_ -> ApiCall.json(200, new Items<>(guests(views.current())))),
+                        .handledBy(_ -> ApiCall.items(guests(views.current()))),
                 Route.get(ApiProtocol.ALERTS, "listTroubles", "List problems that need an administrator's attention")
                         .requires(AccessRule.ADMIN)
-                        .answers(200, new Shape.ListOf(TroubleInfo.class), "the current problems")
+                        .answersList(TroubleInfo.class, "the current problems")
                         .handledBy(this::listAlerts));
     }
 
@@ -154,11 +128,9 @@ public final class NodeResources {
 
     private Answer listAlerts(ApiCall apiCall) {
         String node = views.current().nodes().getFirst().name().value();
-        return ApiCall.json(
-                200,
-                new Items<>(alerts.activeAlerts().stream()
-                        .map(one -> new TroubleInfo(node, one.about(), one.what(), one.next()))
-                        .toList()));
+        return ApiCall.items(alerts.activeAlerts().stream()
+                .map(one -> new TroubleInfo(node, one.about(), one.what(), one.next()))
+                .toList());
     }
 
     private Answer get(ApiCall apiCall) {
@@ -184,7 +156,7 @@ public final class NodeResources {
         NodeInfo node = other.map(this::info).orElseGet(() -> mapper.unknown(name.value()));
         return switch (members.forget(name)) {
             case ForgetResult.Done() -> {
-                audit.note(Entry.of(EventType.NODE_FORGET, apiCall.caller().user(), Entry.OK)
+                audit.note(apiCall.auditEntry(EventType.NODE_FORGET)
                         .with("node", name)
                         .withRequest(apiCall.head()));
                 yield ApiCall.json(202, node);
@@ -204,7 +176,7 @@ public final class NodeResources {
             throw apiCall.refuse(409, named + " is the node that received this request; a node cannot remove itself");
         return switch (revocations.revoke(named)) {
             case NodeRevocationService.Answer.Done(var one) -> {
-                audit.note(Entry.of(EventType.NODE_SHUT_OUT, apiCall.caller().user(), Entry.OK)
+                audit.note(apiCall.auditEntry(EventType.NODE_SHUT_OUT)
                         .with("node", one.name())
                         .with("id", one.node())
                         .withRequest(apiCall.head()));

@@ -19,7 +19,6 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ConfirmationAnswer;
 import org.carrel.web.api.ConfirmationRequest;
 import org.carrel.web.api.PasswordRequest;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints with which users change or confirm their own password and sign out of other browsers.
 public record OwnAccountResources(
@@ -40,7 +39,7 @@ public record OwnAccountResources(
                         .requestBody(ConfirmationRequest.class)
                         .answers(
                                 200,
-                                new Shape.Record(ConfirmationAnswer.class),
+                                ConfirmationAnswer.class,
                                 "your password was confirmed. Send the confirmation value from this"
                                         + " response with each request that makes a sensitive change")
                         .fails(409, "the request was not authenticated with a browser cookie")
@@ -48,19 +47,13 @@ public record OwnAccountResources(
                         .handledBy(this::confirm),
                 Route.post(ApiProtocol.OWN_SIGN_OUTS, "signOutElsewhere", "Sign out of all your other browsers")
                         .requires(AccessRule.USE)
-                        .answers(
-                                204,
-                                new Shape.Nothing(),
-                                "you are signed out in your other browsers; your"
-                                        + " tokens and running app sessions are not affected")
+                        .answersNoContent("you are signed out in your other browsers; your"
+                                + " tokens and running app sessions are not affected")
                         .handledBy(this::signOutElsewhere),
                 Route.post(ApiProtocol.OWN_PASSWORD, "changePassword", "Change your password")
                         .requires(AccessRule.PASSWORD)
                         .requestBody(PasswordRequest.class)
-                        .answers(
-                                204,
-                                new Shape.Nothing(),
-                                "the password was changed, and you are signed out in your other browsers")
+                        .answersNoContent("the password was changed, and you are signed out in your other browsers")
                         .fails(
                                 409,
                                 "your password is managed outside Carrel; the 'detail' field says where to change it")

@@ -14,7 +14,6 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
@@ -27,40 +26,22 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.GrantRequest;
 import org.carrel.web.api.QuotaInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints that show users' quotas and usage, and that let administrators grant temporary
 /// increases.
-public final class QuotaResources {
+public record QuotaResources(
+        AppCatalog appCatalog,
+        Views views,
+        QuotaUsage usage,
+        QuotaGrants grants,
+        Predicate<UserId> canSignIn,
+        Audit audit) {
     private static final String QUOTA_PATH = ApiProtocol.QUOTAS + "/{user}";
     private static final long MIN_LIFETIME_SECONDS = 60;
     private static final long MAX_LIFETIME_SECONDS = Duration.ofDays(365).toSeconds();
     private static final long DEFAULT_LIFETIME_SECONDS = Duration.ofDays(7).toSeconds();
 
-    private final AppCatalog appCatalog;
-    private final Views views;
-    private final QuotaUsage usage;
-    private final QuotaGrants grants;
-    private final Predicate<UserId> canSignIn;
-    private final Audit audit;
-
-    public QuotaResources(
-            AppCatalog appCatalog,
-            Views views,
-            QuotaUsage usage,
-            QuotaGrants grants,
-            Predicate<UserId> canSignIn,
-            Audit audit) {
-        this.canSignIn = canSignIn;
-        this.appCatalog = appCatalog;
-        this.views = views;
-        this.usage = usage;
-        this.grants = grants;
-        this.audit = audit;
-    }
-
     public List<Route> routes() {
-        Shape one = new Shape.Record(QuotaInfo.class);
         return List.of(
                 Route.get(
                                 ApiProtocol.QUOTAS,
@@ -71,9 +52,8 @@ public final class QuotaResources {
                                 "limited",
                                 Type.BOOLEAN,
                                 "return only users who cannot start another session because of a quota")
-                        .answers(
-                                200,
-                                new Shape.ListOf(QuotaInfo.class),
+                        .answersList(
+                                QuotaInfo.class,
                                 "the response lists the quota of each user who has a"
                                         + " session, a temporary quota increase, or recorded session time")
                         .handledBy(this::list),
@@ -84,7 +64,7 @@ public final class QuotaResources {
                         .requires(AccessRule.USE)
                         .answers(
                                 200,
-                                one,
+                                QuotaInfo.class,
                                 "the response contains the user's limits, temporary"
                                         + " quota increases, and session time used this week")
                         .fails(
@@ -96,7 +76,7 @@ public final class QuotaResources {
                         .requestBody(GrantRequest.class)
                         .answers(
                                 201,
-                                one,
+                                QuotaInfo.class,
                                 "the quota increase was granted; the response contains the user's updated quota")
                         .fails(404, "the user does not exist")
                         .fails(409, "there are too many temporary quota increases, or this node is not a gateway")
@@ -106,7 +86,7 @@ public final class QuotaResources {
                                 "endGrant",
                                 "Revoke a temporary quota increase before it expires")
                         .requires(AccessRule.ADMIN)
-                        .answers(204, new Shape.Nothing(), "the temporary quota increase was revoked")
+                        .answersNoContent("the temporary quota increase was revoked")
                         .fails(404, "the temporary quota increase does not exist")
                         .fails(
                                 503,
@@ -125,7 +105,7 @@ public final class QuotaResources {
         for (UserId user : mapper.users()) quotas.add(mapper.of(user));
         if (apiCall.flag("limited")) quotas.removeIf(quota -> !quota.limited());
         quotas.sort(Comparator.comparing((QuotaInfo quota) -> !quota.limited()).thenComparing(QuotaInfo::user));
-        return ApiCall.json(200, new Items<>(quotas));
+        return ApiCall.items(quotas);
     }
 
     private Answer get(ApiCall apiCall) throws IOException, InterruptedException {
@@ -155,7 +135,7 @@ public final class QuotaResources {
         } catch (IllegalStateException refused) {
             throw apiCall.refuse(409, String.valueOf(refused.getMessage()));
         }
-        audit.note(Entry.of(EventType.QUOTA_GRANT, apiCall.caller().user(), Entry.OK)
+        audit.note(apiCall.auditEntry(EventType.QUOTA_GRANT)
                 .with("to", user)
                 .with("time", grant.time())
                 .with("sessions", grant.sessions())

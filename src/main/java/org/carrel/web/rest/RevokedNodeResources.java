@@ -3,27 +3,17 @@ package org.carrel.web.rest;
 import java.io.IOException;
 import java.util.List;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.cluster.NodeRevocationService;
 import org.carrel.cluster.NodeRevocationService.RevokedNode;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ShutOutInfo;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints that list revoked nodes and readmit them. Revoking a node is an option of removing it;
 /// see `NodeResources`.
-public final class RevokedNodeResources {
-    private final NodeRevocationService revocations;
-    private final Audit audit;
-
-    public RevokedNodeResources(NodeRevocationService revocations, Audit audit) {
-        this.revocations = revocations;
-        this.audit = audit;
-    }
+public record RevokedNodeResources(NodeRevocationService revocations, Audit audit) {
 
     public List<Route> routes() {
         return List.of(
@@ -32,15 +22,11 @@ public final class RevokedNodeResources {
                                 "listShutOut",
                                 "List the revoked nodes, which can no longer connect to the cluster")
                         .requires(AccessRule.ADMIN)
-                        .answers(
-                                200,
-                                new Shape.ListOf(ShutOutInfo.class),
-                                "the response lists the revoked nodes, most recently revoked first")
-                        .handledBy(_ -> ApiCall.json(
-                                200,
-                                new Items<>(revocations.present().stream()
-                                        .map(RevokedNodeResources::info)
-                                        .toList()))),
+                        .answersList(
+                                ShutOutInfo.class, "the response lists the revoked nodes, most recently revoked first")
+                        .handledBy(_ -> ApiCall.items(revocations.present().stream()
+                                .map(RevokedNodeResources::info)
+                                .toList())),
                 Route.delete(
                                 ApiProtocol.REVOKED_NODES + "/{node}",
                                 "letIn",
@@ -48,7 +34,7 @@ public final class RevokedNodeResources {
                         .requires(AccessRule.ADMIN)
                         .answers(
                                 200,
-                                new Shape.Record(ShutOutInfo.class),
+                                ShutOutInfo.class,
                                 "the node is no longer revoked and can connect to the cluster again")
                         .fails(404, "no revoked node has this name or ID")
                         .fails(
@@ -61,7 +47,7 @@ public final class RevokedNodeResources {
     private Answer readmit(ApiCall apiCall) throws IOException {
         return switch (revocations.readmit(apiCall.pathParameter("node"))) {
             case NodeRevocationService.Answer.Done(var revoked) -> {
-                audit.note(Entry.of(EventType.NODE_LET_IN, apiCall.caller().user(), Entry.OK)
+                audit.note(apiCall.auditEntry(EventType.NODE_LET_IN)
                         .with("node", revoked.name())
                         .with("id", revoked.node())
                         .withRequest(apiCall.head()));

@@ -151,6 +151,20 @@ public record Route(
             return this;
         }
 
+        /// Declares a response whose body is a JSON record of the given type.
+        public Builder answers(int status, Class<?> type, String description) {
+            return answers(status, new Shape.Record(type), description);
+        }
+
+        /// Declares the response that `ApiCall.items` creates.
+        public Builder answersList(Class<?> itemType, String description) {
+            return answers(200, new Shape.ListOf(itemType), description);
+        }
+
+        public Builder answersNoContent(String description) {
+            return answers(204, new Shape.Nothing(), description);
+        }
+
         public Builder fails(int status, String description) {
             return answers(status, new Shape.ProblemDetails(), description);
         }

@@ -11,7 +11,6 @@ import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
-import org.carrel.base.json.Items;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
@@ -35,41 +34,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Provides the REST endpoints that list the replicas of services and set the number of replicas.
-public final class ServiceResources {
+public record ServiceResources(
+        ServiceLauncher serviceLauncher, Views views, AppCatalog appCatalog, Audit audit, EventStreams eventStreams) {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceResources.class);
     private static final String SERVICE_PATH = ApiProtocol.SERVICES + "/{app}";
-
-    private final ServiceLauncher serviceLauncher;
-    private final Views views;
-    private final AppCatalog appCatalog;
-    private final Audit audit;
-    private final EventStreams eventStreams;
-
-    public ServiceResources(
-            ServiceLauncher serviceLauncher,
-            Views views,
-            AppCatalog appCatalog,
-            Audit audit,
-            EventStreams eventStreams) {
-        this.serviceLauncher = serviceLauncher;
-        this.views = views;
-        this.appCatalog = appCatalog;
-        this.audit = audit;
-        this.eventStreams = eventStreams;
-    }
 
     public List<Route> routes() {
         return List.of(
                 Route.get(ApiProtocol.SERVICES, "listServices", "List the services and their replicas")
                         .requires(AccessRule.ADMIN)
-                        .answers(
-                                200,
-                                new Shape.ListOf(ServiceInfo.class),
+                        .answersList(
+                                ServiceInfo.class,
                                 "the response lists the services, in the same order as in the app catalog")
                         .handledBy(this::list),
                 Route.get(SERVICE_PATH, "getService", "Get a service and its replicas")
                         .requires(AccessRule.ADMIN)
-                        .answers(200, new Shape.Record(ServiceInfo.class), "the service")
+                        .answers(200, ServiceInfo.class, "the service")
                         .fails(404, "the service does not exist")
                         .handledBy(apiCall -> ApiCall.json(200, info(service(apiCall)))),
                 Route.post(SERVICE_PATH, "launchService", "Set the number of replicas of a service")
@@ -90,13 +70,11 @@ public final class ServiceResources {
     }
 
     private Answer list(ApiCall apiCall) {
-        return ApiCall.json(
-                200,
-                new Items<>(appCatalog.entries().stream()
-                        .map(AppCatalog.Entry::app)
-                        .filter(app -> app.service().isPresent())
-                        .map(this::info)
-                        .toList()));
+        return ApiCall.items(appCatalog.entries().stream()
+                .map(AppCatalog.Entry::app)
+                .filter(app -> app.service().isPresent())
+                .map(this::info)
+                .toList());
     }
 
     private Answer launch(ApiCall apiCall) throws IOException {

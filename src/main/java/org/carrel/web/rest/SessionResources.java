@@ -13,7 +13,6 @@ import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.http.RequestId;
-import org.carrel.base.json.Items;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -41,7 +40,14 @@ import org.slf4j.LoggerFactory;
 
 /// Provides the REST endpoints that start, list, extend and stop sessions, and that return their logs. A session is
 /// visible only to its owner and to administrators. For published apps, `LogReaders` determines who may read the log.
-public final class SessionResources {
+public record SessionResources(
+        Starts starts,
+        Sessions sessions,
+        EndedSessionLogs pastLogs,
+        Views views,
+        AppCatalog appCatalog,
+        SessionMapper mapper,
+        Audit audit) {
     static final String SESSION_PATH = ApiProtocol.SESSIONS + "/{id}";
     private static final Logger LOG = LoggerFactory.getLogger(SessionResources.class);
     private static final int DEFAULT_LOG_LINES = 200;
@@ -52,33 +58,7 @@ public final class SessionResources {
     private static final Comparator<Session> NEWEST_FIRST =
             Comparator.comparing(Session::since).reversed().thenComparing(Session::id);
 
-    private final Starts starts;
-    private final Sessions sessions;
-    private final EndedSessionLogs pastLogs;
-    private final Views views;
-    private final AppCatalog appCatalog;
-    private final SessionMapper mapper;
-    private final Audit audit;
-
-    public SessionResources(
-            Starts starts,
-            Sessions sessions,
-            EndedSessionLogs pastLogs,
-            Views views,
-            AppCatalog appCatalog,
-            SessionMapper mapper,
-            Audit audit) {
-        this.starts = starts;
-        this.audit = audit;
-        this.sessions = sessions;
-        this.pastLogs = pastLogs;
-        this.views = views;
-        this.appCatalog = appCatalog;
-        this.mapper = mapper;
-    }
-
     public List<Route> routes() {
-        Shape one = new Shape.Record(SessionInfo.class);
         return List.of(
                 Route.get(
                                 ApiProtocol.SESSIONS,
@@ -99,7 +79,7 @@ public final class SessionResources {
                                 Type.BOOLEAN,
                                 "include the sessions of all users. Administrators can always use this option. App"
                                         + " managers can use it if the `app` parameter names an app that they manage")
-                        .answers(200, new Shape.ListOf(SessionInfo.class), "the sessions")
+                        .answersList(SessionInfo.class, "the sessions")
                         .handledBy(this::list),
                 Route.post(
                                 ApiProtocol.SESSIONS,
@@ -107,8 +87,11 @@ public final class SessionResources {
                                 "Start a session of an app, or return your existing session")
                         .requires(AccessRule.USE)
                         .requestBody(StartRequest.class)
-                        .answers(201, one, "the session is starting; follow its event stream until it is ready")
-                        .answers(200, one, "the session already exists")
+                        .answers(
+                                201,
+                                SessionInfo.class,
+                                "the session is starting; follow its event stream until it is ready")
+                        .answers(200, SessionInfo.class, "the session already exists")
                         .fails(
                                 400,
                                 "a selected option is not available; the 'detail' field lists the available options")
@@ -124,7 +107,7 @@ public final class SessionResources {
                         .handledBy(this::start),
                 Route.get(SESSION_PATH, "getSession", "Get a session")
                         .requires(AccessRule.USE)
-                        .answers(200, one, "the session")
+                        .answers(200, SessionInfo.class, "the session")
                         .fails(404, "the session does not exist or belongs to another user")
                         .handledBy(apiCall -> ApiCall.json(200, info(session(apiCall), apiCall))),
                 Route.delete(
@@ -137,13 +120,16 @@ public final class SessionResources {
                                 Type.TEXT,
                                 "show this message to the session's owner. The message can have at most "
                                         + MAX_REASON_LENGTH + " characters")
-                        .answers(200, one, "the session is stopping or has stopped; its state is 'draining' or 'ended'")
+                        .answers(
+                                200,
+                                SessionInfo.class,
+                                "the session is stopping or has stopped; its state is 'draining' or 'ended'")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(503, "the node that runs the session is not responding")
                         .handledBy(this::stop),
                 Route.post(SESSION_PATH + "/extend", "extendSession", "Extend a session by resetting its idle timeout")
                         .requires(AccessRule.USE)
-                        .answers(200, one, "the session")
+                        .answers(200, SessionInfo.class, "the session")
                         .fails(404, "the session does not exist or belongs to another user")
                         .fails(503, "the node that runs the session is not responding")
                         .handledBy(this::extend),
@@ -195,7 +181,7 @@ public final class SessionResources {
                 .sorted(NEWEST_FIRST)
                 .map(session -> mapper.toInfo(session, view, mapper.viewerOf(apiCall)))
                 .toList();
-        return ApiCall.json(200, new Items<>(found));
+        return ApiCall.items(found);
     }
 
     private Answer start(ApiCall apiCall) throws IOException, InterruptedException {
@@ -329,7 +315,7 @@ public final class SessionResources {
     }
 
     private static Entry auditEntry(EventType what, Session session, ApiCall apiCall) {
-        return Entry.of(what, apiCall.caller().user(), Entry.OK)
+        return apiCall.auditEntry(what)
                 .with("session", session.id())
                 .with("app", session.app())
                 .with("owner", session.owner())

@@ -15,12 +15,11 @@ import org.carrel.web.api.JoinRequestInfo;
 import org.carrel.web.api.ShareLinkInfo;
 import org.carrel.web.api.ShareRequest;
 import org.carrel.web.api.SharingInfo;
-import org.carrel.web.rest.Route.Shape;
 import org.carrel.web.rest.SharingService.OfferResult;
 
 /// Provides the REST endpoints for sharing sessions. Administrators request access through these endpoints, whereas
 /// other users join by opening a share link in a browser.
-public final class SharingResources {
+public record SharingResources(SharingService sharingService, Views views, SessionMapper mapper) {
     private static final String SHARING = SessionResources.SESSION_PATH + "/sharing";
     private static final String LINKS = SHARING + "/links";
     private static final String PARTICIPANT = SHARING + "/participants/{user}";
@@ -28,24 +27,13 @@ public final class SharingResources {
     private static final String NOT_FOUND = "the session does not exist or belongs to another user";
     private static final String REFUSED = "the request was refused; the 'detail' field says why";
 
-    private final SharingService sharingService;
-    private final Views views;
-    private final SessionMapper mapper;
-
-    public SharingResources(SharingService sharingService, Views views, SessionMapper mapper) {
-        this.sharingService = sharingService;
-        this.views = views;
-        this.mapper = mapper;
-    }
-
     public List<Route> routes() {
-        Shape sharing = new Shape.Record(SharingInfo.class);
         return List.of(
                 Route.get(SHARING, "getSharing", "List the users that a session is shared with")
                         .requires(AccessRule.USE)
                         .answers(
                                 200,
-                                sharing,
+                                SharingInfo.class,
                                 "the response lists the session's participants, its share"
                                         + " links, and pending join requests from administrators")
                         .fails(404, NOT_FOUND)
@@ -58,7 +46,7 @@ public final class SharingResources {
                         .requires(AccessRule.USE)
                         .answers(
                                 200,
-                                sharing,
+                                SharingInfo.class,
                                 "the session is no longer shared; all participants and share links were removed")
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
@@ -69,7 +57,7 @@ public final class SharingResources {
                                 "Create a link that invites other users into your session; the link is shown only once")
                         .requires(AccessRule.USE)
                         .requestBody(ShareRequest.class)
-                        .answers(201, new Shape.Record(ShareLinkInfo.class), "the share link")
+                        .answers(201, ShareLinkInfo.class, "the share link")
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
                         .handledBy(this::createLink),
@@ -78,7 +66,10 @@ public final class SharingResources {
                                 "endShareLink",
                                 "Revoke a share link; participants who already joined keep their access")
                         .requires(AccessRule.USE)
-                        .answers(200, sharing, "the response contains the updated sharing state of the session")
+                        .answers(
+                                200,
+                                SharingInfo.class,
+                                "the response contains the updated sharing state of the session")
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
                         .handledBy(
@@ -88,7 +79,10 @@ public final class SharingResources {
                                 "endStay",
                                 "Remove a participant from a session; the participant cannot rejoin with the same link")
                         .requires(AccessRule.USE)
-                        .answers(200, sharing, "the response contains the updated sharing state of the session")
+                        .answers(
+                                200,
+                                SharingInfo.class,
+                                "the response contains the updated sharing state of the session")
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
                         .handledBy(apiCall -> change(apiCall, new SharingChange.Dismiss(user(apiCall)))),
@@ -97,7 +91,7 @@ public final class SharingResources {
                         .requestBody(JoinRequestInfo.class)
                         .answers(
                                 200,
-                                sharing,
+                                SharingInfo.class,
                                 "your request was sent to the session's owner, or you joined"
                                         + " immediately because the app does not require approval")
                         .fails(404, NOT_FOUND)
@@ -109,7 +103,10 @@ public final class SharingResources {
                                 "Accept or decline an administrator's request to join your session")
                         .requires(AccessRule.USE)
                         .requestBody(JoinAnswer.class)
-                        .answers(200, sharing, "the response contains the updated sharing state of the session")
+                        .answers(
+                                200,
+                                SharingInfo.class,
+                                "the response contains the updated sharing state of the session")
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
                         .handledBy(apiCall -> change(

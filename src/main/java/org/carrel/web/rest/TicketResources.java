@@ -67,11 +67,8 @@ public final class TicketResources {
                         .handledBy(this::follow),
                 Route.delete(TICKET_PATH, "callOff", "Cancel your request for a session and leave the queue")
                         .requires(AccessRule.USE)
-                        .answers(
-                                204,
-                                new Shape.Nothing(),
-                                "your request for a session was canceled. If the"
-                                        + " session has already started, it will be stopped")
+                        .answersNoContent("your request for a session was canceled. If the"
+                                + " session has already started, it will be stopped")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .handledBy(this::cancel));
     }
@@ -95,11 +92,7 @@ public final class TicketResources {
     }
 
     private static Optional<NodeName> requestedNode(ApiCall apiCall) {
-        try {
-            return apiCall.parameter("on").map(NodeName::new);
-        } catch (IllegalArgumentException wrong) {
-            throw apiCall.refuse(400, "on: " + wrong.getMessage());
-        }
+        return apiCall.value("on", NodeName::new);
     }
 
     private Selection selection(SessionKey key, ApiCall apiCall) {

@@ -13,7 +13,6 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
@@ -25,37 +24,24 @@ import org.carrel.web.api.SignedTokenRequest;
 import org.carrel.web.api.TokenAnswer;
 import org.carrel.web.api.TokenInfo;
 import org.carrel.web.api.TokenRequest;
-import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Provides the REST endpoints for the current user and for API tokens. Creating a token always requires
 /// re-authentication.
-public final class TokenResources {
+public record TokenResources(TokenService tokens, Publishers publishers, CsrfCheck csrf, Audit audit) {
     private static final Logger LOG = LoggerFactory.getLogger(TokenResources.class);
     private static final long MIN_LIFETIME_SECONDS = 60;
     private static final long MAX_LIFETIME_SECONDS = 31_536_000;
     private static final long DEFAULT_LIFETIME_SECONDS = 86_400;
     private static final Pattern DIGEST = Pattern.compile("[A-Za-z0-9_-]{43}");
 
-    private final TokenService tokens;
-    private final Publishers publishers;
-    private final CsrfCheck csrf;
-    private final Audit audit;
-
-    public TokenResources(TokenService tokens, Publishers publishers, CsrfCheck csrf, Audit audit) {
-        this.tokens = tokens;
-        this.publishers = publishers;
-        this.csrf = csrf;
-        this.audit = audit;
-    }
-
     public List<Route> routes() {
         return List.of(
                 Route.get(ApiProtocol.ME, "me", "Get the authenticated user")
                         .requires(AccessRule.USE)
-                        .answers(200, new Shape.Record(Me.class), "the authenticated user")
+                        .answers(200, Me.class, "the authenticated user")
                         .handledBy(this::me),
                 Route.post(
                                 ApiProtocol.TOKENS,
@@ -65,7 +51,7 @@ public final class TokenResources {
                         .requestBody(TokenRequest.class)
                         .answers(
                                 201,
-                                new Shape.Record(TokenAnswer.class),
+                                TokenAnswer.class,
                                 "the token was created; the token is shown only in this response")
                         .fails(409, "a token with this SHA-256 digest already exists")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
@@ -78,19 +64,19 @@ public final class TokenResources {
                         .requestBody(SignedTokenRequest.class)
                         .answers(
                                 201,
-                                new Shape.Record(TokenAnswer.class),
+                                TokenAnswer.class,
                                 "the client was authorized and now appears in your list of tokens")
                         .fails(409, "the client is already authorized")
                         .fails(429, "too many password attempts; the Retry-After header says when to try again")
                         .handledBy(this::authorizeClient),
                 Route.get(ApiProtocol.TOKENS, "listTokens", "List your tokens, without their secret values")
                         .requires(AccessRule.USE)
-                        .answers(200, new Shape.ListOf(TokenInfo.class), "the tokens")
-                        .handledBy(apiCall -> ApiCall.json(
-                                200, new Items<>(tokens.list(apiCall.caller().person())))),
+                        .answersList(TokenInfo.class, "the tokens")
+                        .handledBy(apiCall ->
+                                ApiCall.items(tokens.list(apiCall.caller().person()))),
                 Route.delete(ApiProtocol.TOKENS + "/{id}", "revokeToken", "Revoke a token immediately")
                         .requires(AccessRule.USE)
-                        .answers(204, new Shape.Nothing(), "the token was revoked")
+                        .answersNoContent("the token was revoked")
                         .fails(404, "the token does not exist or belongs to another user")
                         .handledBy(this::revoke));
     }
@@ -167,7 +153,7 @@ public final class TokenResources {
         if (!tokens.revoke(apiCall.caller().person(), apiCall.pathParameter("id")))
             throw apiCall.refuse(404, "token not found among your tokens");
         LOG.info("token revoked user={}", apiCall.caller().user());
-        audit.note(Entry.of(EventType.TOKEN_REVOKED, apiCall.caller().user(), Entry.OK)
+        audit.note(apiCall.auditEntry(EventType.TOKEN_REVOKED)
                 .with("token", apiCall.pathParameter("id"))
                 .withRequest(apiCall.head()));
         return Answer.empty(204);

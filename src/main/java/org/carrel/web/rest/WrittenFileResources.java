@@ -39,7 +39,7 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
                         .parameter("before", Type.TEXT, "return only sessions that ended before this time")
                         .answers(
                                 200,
-                                new Shape.Record(WrittenFilesInfo.class),
+                                WrittenFilesInfo.class,
                                 "the sessions, most recent first; empty unless you manage the app")
                         .handledBy(this::list),
                 Route.get(PATH + "/{node}/{session}", "getWrittenFiles", "Download the files that a session wrote")
@@ -107,7 +107,7 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
                     409,
                     "the archive is too large for one response; request `piece=0`, `piece=1` and so on,"
                             + " until a piece is smaller than 2 MiB");
-        audit.note(Audit.Entry.of(Audit.EventType.LOG_READ, call.caller().user(), Audit.Entry.OK)
+        audit.note(call.auditEntry(Audit.EventType.LOG_READ)
                 .with("session", call.pathParameter("session"))
                 .with("app", call.pathParameter("id"))
                 .with("part", "written-files")

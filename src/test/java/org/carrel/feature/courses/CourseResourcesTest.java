@@ -11,7 +11,6 @@ import org.carrel.base.http.Answer;
 import org.carrel.domain.app.Audience;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,7 @@ class CourseResourcesTest {
 
     private Answer.Whole plan(String user, String plan) throws Exception {
         return fixture.sendWithCsrf(
-                TestRequest.post(ApiProtocol.COURSES).as(user).json(plan));
+                TestRequest.post(CourseResources.COURSES).as(user).json(plan));
     }
 
     @Test
@@ -47,14 +46,14 @@ class CourseResourcesTest {
     @Test
     void other_users_see_neither_the_course_nor_any_groups() throws Exception {
         fixture.courses.addStudents(1);
-        String path = ApiProtocol.COURSES + "/"
+        String path = CourseResources.COURSES + "/"
                 + RestApiFixture.body(plan("ada", PLAN)).get("id").asText();
         for (TestRequest request : List.of(
                 TestRequest.of("DELETE", path),
                 TestRequest.post(path).json(PLAN),
                 TestRequest.get(path + "/attendance")))
             assertThat(fixture.sendWithCsrf(request.as("ben")).status()).isEqualTo(404);
-        for (String list : List.of(ApiProtocol.COURSES, ApiProtocol.COURSE_OPTIONS))
+        for (String list : List.of(CourseResources.COURSES, CourseResources.COURSE_OPTIONS))
             assertThat(RestApiFixture.body(fixture.send(TestRequest.get(list).as("ben"))))
                     .allMatch(JsonNode::isEmpty);
     }

@@ -108,7 +108,7 @@ class UserResourcesTest {
         assertThat(status(TestRequest.post(ApiProtocol.USERS).json("{}"))).isEqualTo(400);
         assertThat(status(TestRequest.post(ApiProtocol.USERS + "/ada/password").json("{}")))
                 .isEqualTo(400);
-        assertThat(status(TestRequest.post(ApiProtocol.OPEN_INVITATIONS).json("{\"places\":3}")))
+        assertThat(status(TestRequest.post(UserResources.OPEN_INVITATIONS).json("{\"places\":3}")))
                 .isEqualTo(400);
     }
 
@@ -142,7 +142,7 @@ class UserResourcesTest {
     void a_class_list_import_is_a_dry_run_unless_apply_is_set() throws Exception {
         String list =
                 "Name;E-Mail;Gruppe\nBen Groß;ben@uni.example;stats\nAda;ada@uni.example;stats\nChef;;stats\n;;x\n";
-        String all = ApiProtocol.ROSTER + "?groups=lab";
+        String all = RosterResources.ROSTER + "?groups=lab";
         JsonNode plan = change(TestRequest.post(all).body("text/csv", list));
         assertThat(plan.findValuesAsText("what")).containsExactly("new", "changed", "skipped", "skipped");
         assertThat(fixture.registered.users.service().user(new UserId("ben"))).isEmpty();
@@ -158,7 +158,7 @@ class UserResourcesTest {
         assertThat(change(TestRequest.post(all).body("text/csv", list)).findValuesAsText("what"))
                 .as("once more")
                 .containsExactly("same", "same", "skipped", "skipped");
-        assertThat(status(TestRequest.post(ApiProtocol.ROSTER).body("text/csv", "Ada Müller\n")))
+        assertThat(status(TestRequest.post(RosterResources.ROSTER).body("text/csv", "Ada Müller\n")))
                 .isEqualTo(400);
     }
 
@@ -202,7 +202,7 @@ class UserResourcesTest {
     @Test
     void bulk_invitation_links_are_only_for_ordinary_users_without_a_password() throws Exception {
         change(TestRequest.post(ApiProtocol.USERS).json("{\"user\":\"boss\",\"groups\":[\"admin\"]}"));
-        TestRequest list = TestRequest.post(ApiProtocol.ROSTER + "?apply=true&groups=lab")
+        TestRequest list = TestRequest.post(RosterResources.ROSTER + "?apply=true&groups=lab")
                 .body("text/csv", "boss\nben\ncem\ndan\n");
         change(list);
         change(TestRequest.post(ApiProtocol.USERS + "/ben/password").json(GOOD));
@@ -210,7 +210,7 @@ class UserResourcesTest {
         assertThat(change(list).findParents("link"))
                 .extracting(it -> it.path("user").asText())
                 .containsExactly("dan");
-        assertThat(change(TestRequest.post(ApiProtocol.INVITATION_LINKS + "?group=lab"))
+        assertThat(change(TestRequest.post(UserResources.INVITATION_LINKS + "?group=lab"))
                         .findParents("link"))
                 .extracting(it -> it.at("/user/user").asText())
                 .containsExactly("dan");

@@ -10,8 +10,8 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.backup.web.BackupResources;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 
 /// Tests access control for backups, which contain every secret of the cluster.
@@ -23,13 +23,13 @@ class BackupTest {
     @Test
     void backups_are_available_only_on_the_local_socket() throws Exception {
         for (AuthMethod authMethod : List.of(AuthMethod.COOKIE, AuthMethod.TOKEN, AuthMethod.PASSWORD)) {
-            assertThat(fixture.sendWithCsrf(TestRequest.post(ApiProtocol.BACKUPS)
+            assertThat(fixture.sendWithCsrf(TestRequest.post(BackupResources.BACKUPS)
                                     .by(ADMIN, authMethod)
                                     .json("{}"))
                             .status())
                     .as(authMethod.toString())
                     .isEqualTo(403);
-            assertThat(fixture.send(TestRequest.get(ApiProtocol.BACKUPS + "/b1/0")
+            assertThat(fixture.send(TestRequest.get(BackupResources.BACKUPS + "/b1/0")
                                     .by(ADMIN, authMethod))
                             .status())
                     .as(authMethod.toString())
@@ -37,7 +37,7 @@ class BackupTest {
         }
         assertThat(fixture.audited).isEmpty();
 
-        Answer.Whole started = fixture.sendWithCsrf(TestRequest.post(ApiProtocol.BACKUPS)
+        Answer.Whole started = fixture.sendWithCsrf(TestRequest.post(BackupResources.BACKUPS)
                 .by(ADMIN, AuthMethod.LOCAL)
                 .json("{}"));
         assertThat(started.status()).isEqualTo(201);
@@ -45,9 +45,10 @@ class BackupTest {
                 .singleElement()
                 .satisfies(entry -> assertThat(entry.what()).isEqualTo(Audit.EventType.BACKUP));
         Answer.Whole piece =
-                fixture.send(TestRequest.get(ApiProtocol.BACKUPS + "/b1/0").by(ADMIN, AuthMethod.LOCAL));
+                fixture.send(TestRequest.get(BackupResources.BACKUPS + "/b1/0").by(ADMIN, AuthMethod.LOCAL));
         assertThat(RestApiFixture.body(piece).path("missing").get(0).asText()).contains("n2");
-        assertThat(fixture.send(TestRequest.get(ApiProtocol.BACKUPS + "/b2/0").by(ADMIN, AuthMethod.LOCAL))
+        assertThat(fixture.send(TestRequest.get(BackupResources.BACKUPS + "/b2/0")
+                                .by(ADMIN, AuthMethod.LOCAL))
                         .status())
                 .isEqualTo(409);
     }

@@ -29,8 +29,14 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.backup.web.BackupResources;
 import org.carrel.feature.courses.CourseRequest;
+import org.carrel.feature.courses.CourseResources;
 import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.fronts.web.ConnectionResources;
+import org.carrel.feature.pools.web.MachineResources;
+import org.carrel.feature.pools.web.PoolResources;
+import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakePublishing;
@@ -202,7 +208,7 @@ class OpenApiTest {
         if (Set.of("planCourse", "changeCourse").contains(route.id()))
             return request.json(Json.text(CourseRequest.of(COURSE)));
         if (route.id().equals("moveHome")) return request.json("{\"to\":\"n1\"}");
-        if (route.id().equals("invite") || route.path().text().startsWith(ApiProtocol.BACKUPS))
+        if (route.id().equals("invite") || route.path().text().startsWith(BackupResources.BACKUPS))
             return request.by(request.principal().orElseThrow(), AuthMethod.LOCAL)
                     .json("{}");
         if (route.id().equals("grantMore")) return request.json("{\"seconds\":3600}");
@@ -225,7 +231,7 @@ class OpenApiTest {
 
     private String pathOf(Route route) {
         if (route.id().equals("getWrittenFiles")) return ApiProtocol.APPS + "/faithful/written-files/n1/" + session;
-        boolean pool = route.path().text().startsWith(ApiProtocol.POOLS);
+        boolean pool = route.path().text().startsWith(PoolResources.POOLS);
         String node = pool ? "rstudio" : route.id().equals("forgetNode") ? "n7" : "n1";
         String path = route.path()
                 .text()
@@ -235,16 +241,16 @@ class OpenApiTest {
                 .replace("{user}", route.id().equals("handOverUser") ? "leaver" : "ada")
                 .replace("{group}", "stats")
                 .replace("{app}", route.path().text().startsWith(ApiProtocol.SERVICES) ? "site" : "faithful");
-        if (path.startsWith(ApiProtocol.PUBLISHED))
+        if (path.startsWith(PublishedResources.PUBLISHED))
             return path.replace("faithful", FakePublishing.GUID).replace("{id}", FakePublishing.DEPLOYMENT);
-        if (path.startsWith(ApiProtocol.MACHINES)) return path.replace("faithful", "desk");
+        if (path.startsWith(MachineResources.MACHINES)) return path.replace("faithful", "desk");
         if (path.startsWith(ApiProtocol.TICKETS)) return path.replace("{ticket}", "t-1");
         if (path.startsWith(ApiProtocol.APPS)) return path.replace("{id}", "faithful");
-        if (path.startsWith(ApiProtocol.COURSES)) return path.replace("{id}", COURSE.id());
+        if (path.startsWith(CourseResources.COURSES)) return path.replace("{id}", COURSE.id());
         if (path.startsWith(ApiProtocol.TOKENS)) return path.replace("{id}", "t1");
-        if (path.startsWith(ApiProtocol.BACKUPS))
+        if (path.startsWith(BackupResources.BACKUPS))
             return path.replace("{id}", "b1").replace("{piece}", "0");
-        if (path.startsWith(ApiProtocol.CONNECTIONS)) return path.replace("{id}", "n1-4711");
+        if (path.startsWith(ConnectionResources.CONNECTIONS)) return path.replace("{id}", "n1-4711");
         return path.replace("{id}", route.id().equals("askToJoin") ? otherSession : session);
     }
 

@@ -46,6 +46,10 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.fronts.web.ConnectionResources;
+import org.carrel.feature.pools.web.MachineResources;
+import org.carrel.feature.pools.web.PoolResources;
+import org.carrel.feature.usage.UsageResources;
 import org.carrel.session.StartResult;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
@@ -263,8 +267,8 @@ class RestApiTest {
     @Test
     void only_administrators_can_manage_pools_and_their_changes_are_audited() throws Exception {
         fixture.pools.requestMachine("rstudio", new UserId("ada"));
-        String pool = ApiProtocol.POOLS + "/rstudio";
-        assertThat(fixture.send(TestRequest.get(ApiProtocol.POOLS).as("ada")).status())
+        String pool = PoolResources.POOLS + "/rstudio";
+        assertThat(fixture.send(TestRequest.get(PoolResources.POOLS).as("ada")).status())
                 .isEqualTo(403);
         assertThat(postAs(pool + "/slots/1/retire", "ada", "{}").status()).isEqualTo(403);
         JsonNode first =
@@ -307,16 +311,16 @@ class RestApiTest {
                 .singleElement()
                 .hasToString("{\"app\":\"desk\",\"url\":\"http://localhost:8080/i-0001_ada/\"}");
         assertThat(machinesOf("ben")).isEmpty();
-        assertThat(fixture.send(TestRequest.delete(ApiProtocol.MACHINES + "/desk")
+        assertThat(fixture.send(TestRequest.delete(MachineResources.MACHINES + "/desk")
                                 .as("ada"))
                         .status())
                 .as("not meant")
                 .isEqualTo(403);
-        assertThat(fixture.sendWithCsrf(TestRequest.delete(ApiProtocol.MACHINES + "/staff")
+        assertThat(fixture.sendWithCsrf(TestRequest.delete(MachineResources.MACHINES + "/staff")
                                 .as("ada"))
                         .status())
                 .isEqualTo(404);
-        assertThat(fixture.sendWithCsrf(TestRequest.delete(ApiProtocol.MACHINES + "/desk")
+        assertThat(fixture.sendWithCsrf(TestRequest.delete(MachineResources.MACHINES + "/desk")
                                 .as("ada"))
                         .status())
                 .isEqualTo(204);
@@ -331,7 +335,7 @@ class RestApiTest {
         offerMachines();
         for (String user : List.of("a", "b", "c", "d")) fixture.pools.requestMachine("rstudio", new UserId(user));
         TestRequest follow =
-                TestRequest.get(ApiProtocol.MACHINES + "/desk/events").as("ada");
+                TestRequest.get(MachineResources.MACHINES + "/desk/events").as("ada");
         try (Feed<Answer.Event> events = ((Answer.Events) fixture.api.answer(follow)).feed()) {
             assertThat(events.next(Duration.ofSeconds(9)).orElseThrow().data())
                     .contains("\"kind\":\"machine\"", "\"position\":1", "all machines are in use");
@@ -348,31 +352,31 @@ class RestApiTest {
     }
 
     private JsonNode machinesOf(String user) throws Exception {
-        return body(fixture.send(TestRequest.get(ApiProtocol.MACHINES).as(user)))
+        return body(fixture.send(TestRequest.get(MachineResources.MACHINES).as(user)))
                 .path("items");
     }
 
     @Test
     void administrators_see_all_usage_and_other_users_only_their_own() throws Exception {
-        JsonNode all = body(fixture.send(TestRequest.get(ApiProtocol.USAGE).as("root", "admin")));
+        JsonNode all = body(fixture.send(TestRequest.get(UsageResources.USAGE).as("root", "admin")));
         assertThat(all.at("/items"))
                 .extracting(line -> line.path("name").asText())
                 .containsExactly("", "ada", "ben");
         assertThat(all.at("/items/1/usedSeconds").asDouble()).isEqualTo(90 * 60);
         assertThat(all.at("/items/1/starts").asInt()).isEqualTo(1);
         assertThat(all.at("/silent/0").asText()).isEqualTo("n3");
-        JsonNode own = body(fixture.send(TestRequest.get(ApiProtocol.USAGE).as("ben")));
+        JsonNode own = body(fixture.send(TestRequest.get(UsageResources.USAGE).as("ben")));
         assertThat(own.at("/items"))
                 .extracting(line -> line.path("name").asText())
                 .containsExactly("ben");
         for (String others : List.of("user=ada", "machines=true"))
-            assertThat(fixture.send(TestRequest.get(ApiProtocol.USAGE + "?" + others)
+            assertThat(fixture.send(TestRequest.get(UsageResources.USAGE + "?" + others)
                                     .as("ben"))
                             .status())
                     .isEqualTo(403);
         for (String wrong :
                 List.of("by=colour", "from=yesterday", "from=2026-12-02&to=2026-12-01", "step=hour&from=2001-01-01"))
-            assertThat(fixture.send(TestRequest.get(ApiProtocol.USAGE + "?" + wrong)
+            assertThat(fixture.send(TestRequest.get(UsageResources.USAGE + "?" + wrong)
                                     .as("ben"))
                             .status())
                     .as(wrong)
@@ -915,27 +919,27 @@ class RestApiTest {
     void the_connection_list_names_the_nodes_that_did_not_respond() throws Exception {
         for (int number : List.of(3, 2))
             fixture.agent.putMember(org.carrel.support.TestMembers.node(number, OtherNode.State.UP, 1, Metadata.NONE));
-        JsonNode all =
-                body(fixture.send(TestRequest.get(ApiProtocol.CONNECTIONS).as("root", "admin")));
+        JsonNode all = body(
+                fixture.send(TestRequest.get(ConnectionResources.CONNECTIONS).as("root", "admin")));
         assertThat(all.get("items")).hasSize(3);
         assertThat(all.get("silent")).extracting(JsonNode::asText).containsExactly("n2", "n3");
     }
 
     @Test
     void only_administrators_can_list_and_close_connections() throws Exception {
-        assertThat(fixture.send(TestRequest.get(ApiProtocol.CONNECTIONS).as("ada"))
+        assertThat(fixture.send(TestRequest.get(ConnectionResources.CONNECTIONS).as("ada"))
                         .status())
                 .isEqualTo(403);
-        JsonNode all =
-                body(fixture.send(TestRequest.get(ApiProtocol.CONNECTIONS).as("root", "admin")));
+        JsonNode all = body(
+                fixture.send(TestRequest.get(ConnectionResources.CONNECTIONS).as("root", "admin")));
         assertThat(all.get("items").findValuesAsText("state")).containsExactly("left", "busy", "waiting");
         assertThat(all.get("items").get(1).get("receivedBytes").asLong()).isEqualTo(2048);
         assertThat(all.get("items").get(1).get("pid").asLong()).isEqualTo(4711);
         assertThat(all.get("silent")).isEmpty();
         TestRequest other =
-                TestRequest.get(ApiProtocol.CONNECTIONS + "?app=other").as("root", "admin");
+                TestRequest.get(ConnectionResources.CONNECTIONS + "?app=other").as("root", "admin");
         assertThat(body(fixture.send(other)).get("items")).isEmpty();
-        String one = ApiProtocol.CONNECTIONS + "/n1-4711";
+        String one = ConnectionResources.CONNECTIONS + "/n1-4711";
         assertThat(fixture.sendWithCsrf(TestRequest.delete(one).as("ada")).status())
                 .isEqualTo(403);
         for (int status : List.of(200, 404))
@@ -944,7 +948,7 @@ class RestApiTest {
                     .isEqualTo(status);
         assertThat(fixture.audited).extracting(Audit.Entry::what).containsExactly(Audit.EventType.CONNECTION_END);
         for (String none : List.of("n7-1", "4711", "n1-x", "n1-99999999999"))
-            assertThat(fixture.sendWithCsrf(TestRequest.delete(ApiProtocol.CONNECTIONS + "/" + none)
+            assertThat(fixture.sendWithCsrf(TestRequest.delete(ConnectionResources.CONNECTIONS + "/" + none)
                                     .as("root", "admin"))
                             .status())
                     .isEqualTo(404);

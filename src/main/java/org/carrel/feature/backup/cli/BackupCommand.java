@@ -18,8 +18,8 @@ import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.service.BackupArchive;
 import org.carrel.feature.backup.web.BackupInfo;
 import org.carrel.feature.backup.web.BackupPiece;
+import org.carrel.feature.backup.web.BackupResources;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -138,8 +138,9 @@ public final class BackupCommand extends ApiCommand {
     }
 
     private List<String> copy(ApiClient client, AgeOutputStream archive) throws IOException {
-        String pieces = ApiProtocol.BACKUPS + "/"
-                + client.post(ApiProtocol.BACKUPS, Map.of(), BackupInfo.class).id() + "/";
+        String pieces = BackupResources.BACKUPS + "/"
+                + client.post(BackupResources.BACKUPS, Map.of(), BackupInfo.class)
+                        .id() + "/";
         long bytes = 0;
         for (long number = 0; ; number++) {
             BackupPiece piece = client.get(pieces + number, BackupPiece.class);

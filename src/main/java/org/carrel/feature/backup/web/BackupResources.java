@@ -3,7 +3,6 @@ package org.carrel.feature.backup.web;
 import java.io.IOException;
 import java.util.List;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
@@ -12,43 +11,35 @@ import org.carrel.feature.backup.service.BackupService;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints for backups of the whole cluster. The client is responsible for encrypting the backup. A
 /// backup contains keys and all users' files, which portal administrators must not access, so it is available only
 /// through the node's local socket.
-public final class BackupResources {
-    private final BackupService backups;
-    private final Audit audit;
-
-    /// @param backups returns an archive of all nodes, regardless of the requested part name
-    public BackupResources(BackupService backups, Audit audit) {
-        this.backups = backups;
-        this.audit = audit;
-    }
+///
+/// @param backups returns an archive of all nodes, regardless of the requested part name
+public record BackupResources(BackupService backups, Audit audit) {
+    /// Creates backups. Available only on the node's local socket.
+    public static final String BACKUPS = ApiProtocol.ROOT + "/backups";
 
     public List<Route> routes() {
         return List.of(
                 Route.post(
-                                ApiProtocol.BACKUPS,
+                                BACKUPS,
                                 "beginBackup",
                                 "Start a backup of the whole cluster. This request must be sent to a node's local socket")
                         .requires(AccessRule.ADMIN)
-                        .answers(
-                                201,
-                                new Shape.Record(BackupInfo.class),
-                                "the backup has started; download its numbered pieces in order")
+                        .answers(201, BackupInfo.class, "the backup has started; download its numbered pieces in order")
                         .fails(409, "other backups are already in progress")
                         .handledBy(this::start),
                 Route.get(
-                                ApiProtocol.BACKUPS + "/{id}/{piece}",
+                                BACKUPS + "/{id}/{piece}",
                                 "getBackupPiece",
                                 "Download one piece of a backup. Request the pieces in order; only the most recent"
                                         + " piece can be requested again. This request must be sent to a node's local socket")
                         .requires(AccessRule.ADMIN)
                         .answers(
                                 200,
-                                new Shape.Record(BackupPiece.class),
+                                BackupPiece.class,
                                 "the response is the requested piece of the backup; pieces are numbered from 0")
                         .fails(409, "the backup failed or was canceled")
                         .handledBy(this::piece));
@@ -58,8 +49,7 @@ public final class BackupResources {
         requireLocalSocket(apiCall);
         try {
             String id = backups.open("");
-            audit.note(Entry.of(EventType.BACKUP, apiCall.caller().user(), Entry.OK)
-                    .withRequest(apiCall.head()));
+            audit.note(apiCall.auditEntry(EventType.BACKUP).withRequest(apiCall.head()));
             return ApiCall.json(201, new BackupInfo(id));
         } catch (IOException refused) {
             throw apiCall.refuse(409, String.valueOf(refused.getMessage()));

@@ -10,9 +10,9 @@ import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.fronts.web.ConnectionInfo;
+import org.carrel.feature.fronts.web.ConnectionResources;
 import org.carrel.feature.fronts.web.ConnectionsInfo;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,7 +39,7 @@ public final class RserveCommand extends ApiCommand {
     @Override
     public Integer call() throws IOException, CommandException {
         ApiClient client = client();
-        ConnectionsInfo connections = client.get(ApiProtocol.CONNECTIONS, ConnectionsInfo.class);
+        ConnectionsInfo connections = client.get(ConnectionResources.CONNECTIONS, ConnectionsInfo.class);
         if (end.isPresent()) closeConnection(client, connections, end.get());
         else list(connections);
         return ExitCode.OK.code();
@@ -99,7 +99,7 @@ public final class RserveCommand extends ApiCommand {
                 + Formatting.duration(Duration.ofSeconds(connection.ageSeconds())) + ")";
         if (environment().terminal() && !yes && !confirm(id, description))
             throw new CommandException(ExitCode.FAILED, "Canceled. The R process was not stopped.");
-        ConnectionInfo ended = client.delete(ApiProtocol.CONNECTIONS + "/" + id, ConnectionInfo.class);
+        ConnectionInfo ended = client.delete(ConnectionResources.CONNECTIONS + "/" + id, ConnectionInfo.class);
         if (!environment().terminal() && !yes)
             printlnError("Unsaved results in " + description + " have been lost. Use --yes to suppress this warning.");
         if (server.json) printJson(ended);

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.cluster.Nodes;
@@ -19,46 +18,35 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter.Type;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints that list the front connections of the whole cluster and stop the process that serves a
 /// connection. Any node can handle these requests.
-public final class ConnectionResources {
+public record ConnectionResources(Nodes nodes, Views views, Audit audit) {
+    /// Lists the connections to TCP fronts.
+    public static final String CONNECTIONS = ApiProtocol.ROOT + "/connections";
+
     /// The maximum time to wait for slow nodes.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern ID = Pattern.compile("(.{1,100})-([0-9]{1,10})");
 
-    private final Nodes nodes;
-    private final Views views;
-    private final Audit audit;
-
-    public ConnectionResources(Nodes nodes, Views views, Audit audit) {
-        this.nodes = nodes;
-        this.views = views;
-        this.audit = audit;
-    }
-
     public List<Route> routes() {
         return List.of(
                 Route.get(
-                                ApiProtocol.CONNECTIONS,
+                                CONNECTIONS,
                                 "listConnections",
                                 "List Rserve client connections and the R process that serves each connection")
                         .requires(AccessRule.ADMIN)
                         .parameter("app", Type.TEXT, "return only connections to this app")
                         .answers(
                                 200,
-                                new Shape.Record(ConnectionsInfo.class),
+                                ConnectionsInfo.class,
                                 "the response lists the connections, grouped by app and sorted from oldest to newest")
                         .handledBy(this::list),
-                Route.delete(
-                                ApiProtocol.CONNECTIONS + "/{id}",
-                                "endConnection",
-                                "Stop the R process that serves a connection")
+                Route.delete(CONNECTIONS + "/{id}", "endConnection", "Stop the R process that serves a connection")
                         .requires(AccessRule.ADMIN)
                         .answers(
                                 200,
-                                new Shape.Record(ConnectionInfo.class),
+                                ConnectionInfo.class,
                                 "the R process was stopped; the response shows the last state of the connection")
                         .fails(404, "the connection does not exist")
                         .fails(503, "the node that serves the connection is not responding")
@@ -97,8 +85,7 @@ public final class ConnectionResources {
                         .filter(it -> id.equals(it.id()))
                         .findFirst()
                         .orElseThrow(() -> apiCall.refuse(
-                                404,
-                                "connection not found; see " + ApiProtocol.CONNECTIONS + " for the open connections"));
+                                404, "connection not found; see " + CONNECTIONS + " for the open connections"));
         try {
             boolean found = nodes.at(new NodeName(parts.group(1)))
                     .api(NodeConnections.class)
@@ -107,7 +94,7 @@ public final class ConnectionResources {
         } catch (IOException unreachable) {
             throw apiCall.refuse(503, "could not close the connection on its node: " + unreachable.getMessage());
         }
-        audit.note(Entry.of(EventType.CONNECTION_END, apiCall.caller().user(), Entry.OK)
+        audit.note(apiCall.auditEntry(EventType.CONNECTION_END)
                 .with("connection", id)
                 .with("app", connection.app())
                 .withRequest(apiCall.head()));

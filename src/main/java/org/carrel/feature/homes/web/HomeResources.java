@@ -12,7 +12,6 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -30,12 +29,12 @@ import org.carrel.web.api.HomeReplicaInfo;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.NotFoundErrors;
 import org.carrel.web.rest.Route;
-import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoints that locate, move and restore home directories. The list of homes is empty if all nodes
 /// share a file system.
 public final class HomeResources {
+
     private static final String HOME_PATH = ApiProtocol.HOMES + "/{user}";
     private static final int MAX_TRACKED_MOVES = 1000;
 
@@ -64,21 +63,17 @@ public final class HomeResources {
     }
 
     public List<Route> routes() {
-        Shape one = new Shape.Record(HomeInfo.class);
         return List.of(
                 Route.get(ApiProtocol.HOMES, "listHomes", "List users' home directories and the nodes that store them")
                         .requires(AccessRule.ADMIN)
-                        .answers(
-                                200,
-                                new Shape.ListOf(HomeInfo.class),
-                                "the response lists the home directories, sorted by user")
+                        .answersList(HomeInfo.class, "the response lists the home directories, sorted by user")
                         .handledBy(this::list),
                 Route.get(
                                 HOME_PATH,
                                 "getHome",
                                 "Get the location of a home directory. Only administrators can specify another user")
                         .requires(AccessRule.USE)
-                        .answers(200, one, "the response contains the location of the home directory")
+                        .answers(200, HomeInfo.class, "the response contains the location of the home directory")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
@@ -88,7 +83,10 @@ public final class HomeResources {
                                 "restoreHome",
                                 "Restore a user's home directory from its newest replica")
                         .requires(AccessRule.USE)
-                        .answers(200, one, "the home directory was restored on the node that stored the replica")
+                        .answers(
+                                200,
+                                HomeInfo.class,
+                                "the home directory was restored on the node that stored the replica")
                         .fails(
                                 404,
                                 "the user does not exist, or you asked about another user and are not an administrator")
@@ -102,7 +100,7 @@ public final class HomeResources {
                         .requestBody(HomeMoveRequest.class)
                         .answers(
                                 202,
-                                one,
+                                HomeInfo.class,
                                 "the move has started; to check the progress, request the home directory's location")
                         .fails(404, "the node or the user does not exist")
                         .fails(409, "the home directory cannot be moved right now")
@@ -111,18 +109,15 @@ public final class HomeResources {
     }
 
     private Answer list(ApiCall apiCall) throws IOException, InterruptedException {
-        if (localHomes.isEmpty()) return ApiCall.json(200, new Items<>(List.of()));
+        if (localHomes.isEmpty()) return ApiCall.items(List.of());
         Replicas.Listing copies = replicas.all();
-        return ApiCall.json(
-                200,
-                new Items<>(localHomes.orElseThrow().locations().entries().entrySet().stream()
-                        .sorted(Map.Entry.comparingByKey())
-                        .map(home -> withReplicas(
-                                HomeInfo.at(
-                                        home.getKey().value(),
-                                        home.getValue().node().value()),
-                                copies))
-                        .toList()));
+        return ApiCall.items(localHomes.orElseThrow().locations().entries().entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .map(home -> withReplicas(
+                        HomeInfo.at(
+                                home.getKey().value(), home.getValue().node().value()),
+                        copies))
+                .toList());
     }
 
     private Answer get(ApiCall apiCall) throws IOException, InterruptedException {

@@ -9,11 +9,11 @@ import org.carrel.cli.CommandWithSubcommands;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.pools.web.PoolInfo;
+import org.carrel.feature.pools.web.PoolResources;
 import org.carrel.feature.pools.web.PoolSizeRequest;
 import org.carrel.feature.pools.web.RetireRequest;
 import org.carrel.feature.pools.web.SlotInfo;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,7 +41,7 @@ public final class PoolCommand extends CommandWithSubcommands {
     static String path(String pool) throws CommandException {
         if (!pool.matches("[a-z0-9][a-z0-9-]{0,63}"))
             throw new CommandException(ExitCode.USAGE, "\"" + Formatting.clean(pool) + "\" is not a valid pool name.");
-        return ApiProtocol.POOLS + "/" + pool;
+        return PoolResources.POOLS + "/" + pool;
     }
 
     /// The base class of the subcommands that change a pool.

@@ -10,10 +10,10 @@ import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.pools.web.PoolInfo;
+import org.carrel.feature.pools.web.PoolResources;
 import org.carrel.feature.pools.web.PoolsInfo;
 import org.carrel.feature.pools.web.SlotInfo;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -36,7 +36,7 @@ public final class PoolsCommand extends ApiCommand {
     public Integer call() throws IOException, CommandException {
         ApiClient client = client();
         if (name.isPresent()) printPool(client.get(PoolCommand.path(name.get()), PoolInfo.class));
-        else printPools(client.get(ApiProtocol.POOLS, PoolsInfo.class));
+        else printPools(client.get(PoolResources.POOLS, PoolsInfo.class));
         return ExitCode.OK.code();
     }
 

@@ -2,7 +2,6 @@ package org.carrel.feature.pools.web;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
@@ -62,7 +61,7 @@ public record MachinePages(PageResponses responses, PortalLinks links, Pools poo
     }
 
     private Answer queuePage(Request request, MachineApp app, UserId user, int position, String reason) {
-        String resource = ApiProtocol.MACHINES + "/" + app.id();
+        String resource = MachineResources.MACHINES + "/" + app.id();
         NoticeFacts.QueueStatus waits = new NoticeFacts.QueueStatus(
                 position,
                 null,
@@ -70,20 +69,8 @@ public record MachinePages(PageResponses responses, PortalLinks links, Pools poo
                 null,
                 resource.substring(ApiProtocol.ROOT.length()),
                 user.value());
-        NoticeFacts facts = new NoticeFacts(
-                responses.title(),
-                503,
-                MachineApp.KIND,
-                "You are waiting",
-                reason,
-                "",
-                "",
-                RETRY_INTERVAL.toSeconds(),
-                waits,
-                List.of());
         return responses
-                .writer()
-                .statusPage(request.head(), 503, facts)
+                .queuePage(request, MachineApp.KIND, reason, RETRY_INTERVAL.toSeconds(), waits)
                 .with("Retry-After", Long.toString(RETRY_INTERVAL.toSeconds()));
     }
 }

@@ -9,7 +9,6 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.MachineApp;
@@ -28,30 +27,20 @@ import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints with which users list, wait for and release their cloud machines. Machines are
 /// identified by app. The initial request for a machine always comes from a page; see `MachinePages`.
-public final class MachineResources {
-    private static final String MACHINE_PATH = ApiProtocol.MACHINES + "/{app}";
+public record MachineResources(Pools pools, AppCatalog appCatalog, Audit audit, EventStreams eventStreams) {
+    /// Lists the cloud instances that are assigned to the caller.
+    public static final String MACHINES = ApiProtocol.ROOT + "/machines";
+
+    private static final String MACHINE_PATH = MACHINES + "/{app}";
     /// The polling interval, which is much shorter than the time for which a pool keeps a user's queue position.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-    private final Pools pools;
-    private final AppCatalog appCatalog;
-    private final Audit audit;
-    private final EventStreams eventStreams;
-
-    public MachineResources(Pools pools, AppCatalog appCatalog, Audit audit, EventStreams eventStreams) {
-        this.pools = pools;
-        this.appCatalog = appCatalog;
-        this.audit = audit;
-        this.eventStreams = eventStreams;
-    }
-
     public List<Route> routes() {
         return List.of(
-                Route.get(ApiProtocol.MACHINES, "listMachines", "List the cloud machines that are assigned to you")
+                Route.get(MACHINES, "listMachines", "List the cloud machines that are assigned to you")
                         .requires(AccessRule.USE)
-                        .answers(
-                                200,
-                                new Shape.ListOf(MachineInfo.class),
+                        .answersList(
+                                MachineInfo.class,
                                 "the response lists your machines; you can have at most one machine for each app")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .handledBy(this::list),
@@ -73,9 +62,7 @@ public final class MachineResources {
                                 "giveMachineBack",
                                 "Release your cloud machine, or stop waiting for a machine")
                         .requires(AccessRule.USE)
-                        .answers(
-                                204,
-                                new Shape.Nothing(),
+                        .answersNoContent(
                                 "your cloud machine will be terminated, and any unsaved work on it will be lost")
                         .fails(404, "the app does not exist, or you do not have access to it")
                         .fails(503, "the node that manages the machine pool is not responding")
@@ -86,20 +73,17 @@ public final class MachineResources {
         List<MachineApp> apps = appCatalog.machines().stream()
                 .filter(app -> app.audience().includes(apiCall.caller()))
                 .toList();
-        if (apps.isEmpty()) return ApiCall.json(200, new Items<>(List.<MachineInfo>of()));
+        if (apps.isEmpty()) return ApiCall.items(List.<MachineInfo>of());
         try {
             List<Pools.Pool> all = pools.all().pools();
-            return ApiCall.json(
-                    200,
-                    new Items<>(apps.stream()
-                            .flatMap(app -> addresses(
-                                            all, app.pool(), apiCall.caller().person())
-                                    .limit(1)
-                                    .map(path -> new MachineInfo(
-                                            app.id().value(),
-                                            apiCall.head().scheme() + "://"
-                                                    + apiCall.head().authority() + path + "/")))
-                            .toList()));
+            return ApiCall.items(apps.stream()
+                    .flatMap(app -> addresses(all, app.pool(), apiCall.caller().person())
+                            .limit(1)
+                            .map(path -> new MachineInfo(
+                                    app.id().value(),
+                                    apiCall.head().scheme() + "://"
+                                            + apiCall.head().authority() + path + "/")))
+                    .toList());
         } catch (IOException unreachable) {
             throw poolUnavailable(apiCall);
         }

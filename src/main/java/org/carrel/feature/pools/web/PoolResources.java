@@ -15,35 +15,25 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ApiRefusal;
 import org.carrel.web.rest.Route;
-import org.carrel.web.rest.Route.Shape;
 
 /// Provides the REST endpoints with which administrators manage pools of cloud machines. Every node returns the same
 /// results.
-public final class PoolResources {
-    private static final String POOL_PATH = ApiProtocol.POOLS + "/{name}";
+public record PoolResources(Pools pools, Audit audit) {
+    /// Lists the pools of cloud instances.
+    public static final String POOLS = ApiProtocol.ROOT + "/pools";
 
-    private final Pools pools;
-    private final Audit audit;
-
-    public PoolResources(Pools pools, Audit audit) {
-        this.pools = pools;
-        this.audit = audit;
-    }
+    private static final String POOL_PATH = POOLS + "/{name}";
 
     public List<Route> routes() {
-        Shape one = new Shape.Record(PoolInfo.class);
         return List.of(
-                Route.get(
-                                ApiProtocol.POOLS,
-                                "listPools",
-                                "List the pools of cloud machines and the machines in each pool")
+                Route.get(POOLS, "listPools", "List the pools of cloud machines and the machines in each pool")
                         .requires(AccessRule.ADMIN)
-                        .answers(200, new Shape.Record(PoolsInfo.class), "the response lists the pools, sorted by name")
+                        .answers(200, PoolsInfo.class, "the response lists the pools, sorted by name")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .handledBy(apiCall -> ApiCall.json(200, PoolMapper.info(all(apiCall)))),
                 Route.get(POOL_PATH, "getPool", "Get a pool")
                         .requires(AccessRule.ADMIN)
-                        .answers(200, one, "the pool")
+                        .answers(200, PoolInfo.class, "the pool")
                         .fails(404, "the pool does not exist")
                         .fails(503, "the node that manages the machine pool is not responding")
                         .handledBy(apiCall -> respondWithPool(apiCall, 200)),
@@ -74,7 +64,7 @@ public final class PoolResources {
                 .requires(AccessRule.ADMIN)
                 .answers(
                         202,
-                        new Shape.Record(PoolInfo.class),
+                        PoolInfo.class,
                         "the change has started; the response contains the current state of the pool")
                 .fails(404, "the pool or the machine slot does not exist")
                 .fails(503, "the node that manages the machine pool is not responding");
@@ -85,8 +75,7 @@ public final class PoolResources {
         if (request.minFree() == null && request.max() == null)
             throw apiCall.refuse(400, "the request must contain the field minFree, the field max, or both");
         String pool = pool(apiCall).rules().name();
-        Entry entry = Entry.of(EventType.POOL_CHANGE, apiCall.caller().user(), Entry.OK)
-                .with("pool", pool);
+        Entry entry = apiCall.auditEntry(EventType.POOL_CHANGE).with("pool", pool);
         if (request.minFree() != null) entry = entry.with("min-free", request.minFree());
         if (request.max() != null) entry = entry.with("max", request.max());
         return applyChange(
@@ -99,9 +88,7 @@ public final class PoolResources {
         String pool = pool(apiCall).rules().name();
         return applyChange(
                 apiCall,
-                Entry.of(EventType.POOL_CHANGE, apiCall.caller().user(), Entry.OK)
-                        .with("pool", pool)
-                        .with("draining", on),
+                apiCall.auditEntry(EventType.POOL_CHANGE).with("pool", pool).with("draining", on),
                 () -> pools.drain(pool, on));
     }
 
@@ -115,7 +102,7 @@ public final class PoolResources {
         boolean atOnce = now != null && now;
         return applyChange(
                 apiCall,
-                Entry.of(EventType.MACHINE_END, apiCall.caller().user(), Entry.OK)
+                apiCall.auditEntry(EventType.MACHINE_END)
                         .with("pool", pool.rules().name())
                         .with("slot", slot.number())
                         .with("machine", slot.machine().map(Pools.Rented::id).orElse("none"))
@@ -150,7 +137,7 @@ public final class PoolResources {
                 .filter(pool -> pool.rules().name().equals(apiCall.pathParameter("name")))
                 .findFirst()
                 .orElseThrow(() -> responses.unreachable().isEmpty()
-                        ? apiCall.refuse(404, "pool not found; see " + ApiProtocol.POOLS + " for the available pools")
+                        ? apiCall.refuse(404, "pool not found; see " + POOLS + " for the available pools")
                         : poolUnavailable(apiCall, responses.incompleteReason().orElse("")));
     }
 

@@ -16,10 +16,10 @@ import org.carrel.feature.publishing.web.PublishedDeploymentRequest;
 import org.carrel.feature.publishing.web.PublishedInfo;
 import org.carrel.feature.publishing.web.PublishedPermissions;
 import org.carrel.feature.publishing.web.PublishedPermissionsRequest;
+import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.feature.publishing.web.PublishedSummary;
 import org.carrel.feature.publishing.web.PublishedVersion;
 import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -52,7 +52,7 @@ public final class PublishedCommand extends ApiCommand {
     @Override
     public Integer call() throws IOException {
         List<PublishedSummary> apps =
-                server.publishingClient(environment()).list(ApiProtocol.PUBLISHED, PublishedSummary.class);
+                server.publishingClient(environment()).list(PublishedResources.PUBLISHED, PublishedSummary.class);
         if (server.json) printJson(new Items<>(apps));
         else if (apps.isEmpty()) println("You have no published apps. To publish one, run: carrel publish DIRECTORY");
         else
@@ -83,7 +83,7 @@ public final class PublishedCommand extends ApiCommand {
                     ExitCode.USAGE,
                     "\"" + Formatting.clean(app)
                             + "\" is not a valid app name. Use a name from the APP column of \"carrel published\".");
-        return client.get(ApiProtocol.PUBLISHED + "/" + app, PublishedInfo.class);
+        return client.get(PublishedResources.PUBLISHED + "/" + app, PublishedInfo.class);
     }
 
     static boolean isOwnersOnly(PublishedPermissions permissions) {
@@ -129,7 +129,7 @@ public final class PublishedCommand extends ApiCommand {
         abstract List<String> outputLines(PublishedInfo updated);
 
         static String path(PublishedInfo app) {
-            return ApiProtocol.PUBLISHED + "/" + app.guid();
+            return PublishedResources.PUBLISHED + "/" + app.guid();
         }
     }
 

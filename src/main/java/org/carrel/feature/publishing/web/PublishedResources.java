@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Items;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.user.Principal;
@@ -32,60 +31,44 @@ import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.RestApi;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter.Type;
-import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoints for published apps, which are visible only to their owners and to administrators. The
 /// path parameter `{app}` is the app's GUID or its catalog ID. `Publishing` checks the permissions.
-public final class PublishedResources {
-    private static final String APP_PATH = ApiProtocol.PUBLISHED + "/{app}";
+///
+/// @param canSignIn tests whether a user with the given name may sign in
+public record PublishedResources(
+        Publishing publishing,
+        PublishedMapper mapper,
+        Predicate<UserId> canSignIn,
+        Supplier<List<Principal>> allUsers) {
+    /// Manages the apps that users have published.
+    public static final String PUBLISHED = ApiProtocol.ROOT + "/published";
+
+    private static final String APP_PATH = PUBLISHED + "/{app}";
     private static final String NOT_FOUND = "the app does not exist, or you are not one of its owners";
     private static final String NOT_A_GATEWAY = "this node does not have the gateway role";
-    private static final Shape APP = new Shape.Record(PublishedInfo.class);
     /// The maximum number of user names that an error message lists.
     private static final int MAX_LISTED_USERS = 10;
-
-    private final Publishing publishing;
-    private final PublishedMapper mapper;
-    private final Predicate<UserId> canSignIn;
-    private final Supplier<List<Principal>> allUsers;
 
     @FunctionalInterface
     private interface PublishHandler {
         Answer answer(ApiCall call) throws PublishRefusal, IOException, InterruptedException;
     }
 
-    /// @param canSignIn tests whether a user with the given name may sign in
-    public PublishedResources(
-            Publishing publishing,
-            PublishedMapper mapper,
-            Predicate<UserId> canSignIn,
-            Supplier<List<Principal>> allUsers) {
-        this.publishing = publishing;
-        this.mapper = mapper;
-        this.canSignIn = canSignIn;
-        this.allUsers = allUsers;
-    }
-
     public List<Route> routes() {
         return List.of(
                 Route.get(
-                                ApiProtocol.PUBLISHED,
+                                PUBLISHED,
                                 "listPublished",
                                 "List the published apps that you own, or all published apps if you are an administrator")
                         .requires(AccessRule.USE_OR_PUBLISH)
-                        .answers(
-                                200,
-                                new Shape.ListOf(PublishedSummary.class),
-                                "the response lists the published apps, oldest first")
+                        .answersList(PublishedSummary.class, "the response lists the published apps, oldest first")
                         .handledBy(this::list),
-                Route.post(
-                                ApiProtocol.PUBLISHED,
-                                "createPublished",
-                                "Create an empty published app with you as its only owner")
+                Route.post(PUBLISHED, "createPublished", "Create an empty published app with you as its only owner")
                         .requires(AccessRule.PUBLISH)
                         .requestBody(PublishedNamesRequest.class)
-                        .answers(201, APP, "the app")
+                        .answers(201, PublishedInfo.class, "the app")
                         .fails(
                                 409,
                                 "possible causes: you already own an app with this name; there are too many published apps; or "
@@ -93,14 +76,14 @@ public final class PublishedResources {
                         .handledBy(mapRefusals(this::create)),
                 Route.get(APP_PATH, "showPublished", "Get a published app and its versions")
                         .requires(AccessRule.USE_OR_PUBLISH)
-                        .answers(200, APP, "the app")
+                        .answers(200, PublishedInfo.class, "the app")
                         .fails(404, NOT_FOUND)
                         .handledBy(mapRefusals(call -> answer(requireApp(call)))),
                 mutatingRoute(Route.delete(
                                 APP_PATH,
                                 "deletePublished",
                                 "Permanently delete a published app and stop its sessions"))
-                        .answers(204, new Shape.Nothing(), "the app was deleted, including its versions and variables")
+                        .answersNoContent("the app was deleted, including its versions and variables")
                         .handledBy(mapRefusals(this::delete)),
                 mutatingRoute(Route.post(
                                 APP_PATH + "/versions",
@@ -110,7 +93,7 @@ public final class PublishedResources {
                         .fileBody("application/gzip")
                         .answers(
                                 201,
-                                new Shape.Record(PublishedVersion.class),
+                                PublishedVersion.class,
                                 "the version was stored; to build the version, create a deployment")
                         .fails(413, "the upload is larger than the publishing.size setting allows")
                         .fails(507, "there is not enough disk space for the upload")
@@ -122,7 +105,7 @@ public final class PublishedResources {
                         .requestBody(PublishedDeploymentRequest.class)
                         .answers(
                                 202,
-                                new Shape.Record(PublishedDeployment.class),
+                                PublishedDeployment.class,
                                 "the deployment was created; request the deployment's log to follow its progress")
                         .handledBy(mapRefusals(this::deploy)),
                 Route.get(APP_PATH + "/deployments/{id}", "deploymentLog", "Get the status and the log of a deployment")
@@ -137,7 +120,7 @@ public final class PublishedResources {
                                 "wait up to this many seconds (at most 5) for new log lines or for the deployment to finish")
                         .answers(
                                 200,
-                                new Shape.Record(PublishedLog.class),
+                                PublishedLog.class,
                                 "the response contains the deployment's status and log lines;"
                                         + " repeat the request until the deployment has finished")
                         .fails(404, NOT_FOUND + ", or the deployment does not exist")
@@ -148,14 +131,14 @@ public final class PublishedResources {
                                 "permitPublished",
                                 "Set who owns a published app and who can open it"))
                         .requestBody(PublishedPermissionsRequest.class)
-                        .answers(200, APP, "the updated app")
+                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::setPermissions)),
                 mutatingRoute(Route.post(
                                 APP_PATH + "/variables",
                                 "setVariables",
                                 "Set or remove an app's secret variables; changes apply to new sessions"))
                         .requestBody(PublishedVariablesRequest.class)
-                        .answers(200, APP, "the updated app")
+                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::setVariables)),
                 mutatingRoute(
                                 Route.post(
@@ -163,18 +146,18 @@ public final class PublishedResources {
                                         "renamePublished",
                                         "Rename a published app. If the app has already been deployed, its URL does not change"))
                         .requestBody(PublishedNamesRequest.class)
-                        .answers(200, APP, "the updated app")
+                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::rename)),
                 mutatingRoute(Route.post(
                                 APP_PATH + "/description", "describePublished", "Set the description on an app's tile"))
                         .requestBody(PublishedDescriptionRequest.class)
-                        .answers(200, APP, "the updated app")
+                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::describe)),
                 mutatingRoute(Route.delete(
                                 APP_PATH + "/sessions/{id}",
                                 "stopPublishedSession",
                                 "Stop a user's session of a published app"))
-                        .answers(204, new Shape.Nothing(), "the session is stopping")
+                        .answersNoContent("the session is stopping")
                         .fails(503, "the session's node is not responding")
                         .handledBy(mapRefusals(this::stopSession)),
                 Route.get(
@@ -182,7 +165,7 @@ public final class PublishedResources {
                                 "listAudienceGroups",
                                 "List the known groups that an app can be opened to")
                         .requires(AccessRule.USE_OR_PUBLISH)
-                        .answers(200, new Shape.ListOf(GroupInfo.class), "the groups, sorted by name")
+                        .answersList(GroupInfo.class, "the groups, sorted by name")
                         .fails(404, NOT_FOUND)
                         .handledBy(mapRefusals(this::groups)),
                 mutatingRoute(Route.post(
@@ -191,7 +174,7 @@ public final class PublishedResources {
                                 "Mark a published app as trusted (administrators only). A"
                                         + " trusted app is allowed to use the same host name as the portal"))
                         .requestBody(PublishedTrustRequest.class)
-                        .answers(200, APP, "the updated app")
+                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::trust)));
     }
 
@@ -211,14 +194,13 @@ public final class PublishedResources {
 
     private Answer list(ApiCall call) {
         List<PublishedApp> managed = publishing.managed(call.caller());
-        return ApiCall.json(
-                200, new Items<>(managed.stream().map(mapper::summary).toList()));
+        return ApiCall.items(managed.stream().map(mapper::summary).toList());
     }
 
     private Answer create(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
         PublishedNamesRequest names = call.body(PublishedNamesRequest.class);
         PublishedApp created = publishing.create(caller(call), nullToEmpty(names.name()), nullToEmpty(names.title()));
-        return ApiCall.json(201, mapper.info(created)).with("Location", ApiProtocol.PUBLISHED + "/" + created.guid());
+        return ApiCall.json(201, mapper.info(created)).with("Location", PUBLISHED + "/" + created.guid());
     }
 
     private Answer rename(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
@@ -240,11 +222,9 @@ public final class PublishedResources {
 
     private Answer groups(ApiCall call) throws PublishRefusal {
         requireApp(call); // Rejects everyone except the app's owners and administrators.
-        return ApiCall.json(
-                200,
-                new Items<>(Principal.groupSizes(allUsers.get()).entrySet().stream()
-                        .map(it -> new GroupInfo(it.getKey(), it.getValue()))
-                        .toList()));
+        return ApiCall.items(Principal.groupSizes(allUsers.get()).entrySet().stream()
+                .map(it -> new GroupInfo(it.getKey(), it.getValue()))
+                .toList());
     }
 
     private Answer delete(ApiCall call) throws PublishRefusal, InterruptedException {
@@ -267,7 +247,7 @@ public final class PublishedResources {
         Deployment deployment =
                 publishing.deploy(caller(call), app.guid(), version, !Boolean.TRUE.equals(request.preview()));
         return ApiCall.json(202, PublishedMapper.deployment(app, deployment))
-                .with("Location", ApiProtocol.PUBLISHED + "/" + app.guid() + "/deployments/" + deployment.id());
+                .with("Location", PUBLISHED + "/" + app.guid() + "/deployments/" + deployment.id());
     }
 
     private static int idOf(PublishedApp app, int number, ApiCall call) {

@@ -20,7 +20,7 @@ import org.carrel.web.rest.Route;
 import org.junit.jupiter.api.Test;
 
 class PublishedResourcesTest {
-    private static final String APP = ApiProtocol.PUBLISHED + "/" + FakePublishing.GUID;
+    private static final String APP = PublishedResources.PUBLISHED + "/" + FakePublishing.GUID;
 
     private final RestApiFixture fixture = new RestApiFixture();
 
@@ -43,7 +43,7 @@ class PublishedResourcesTest {
     void an_unconfirmed_cookie_or_a_token_without_the_publish_scope_changes_nothing() throws Exception {
         PublishedApp before = fixture.published.app;
         List<Route> changes = fixture.api.routes().stream()
-                .filter(it -> it.path().text().startsWith(ApiProtocol.PUBLISHED)
+                .filter(it -> it.path().text().startsWith(PublishedResources.PUBLISHED)
                         && !it.method().equals("GET"))
                 .toList();
         assertThat(changes).isNotEmpty();
@@ -91,7 +91,7 @@ class PublishedResourcesTest {
     void no_response_contains_a_secret_value_a_digest_or_a_path() throws Exception {
         List<Answer.Whole> answers = List.of(
                 change("/variables", "{\"set\":{\"KEY\":\"sesame\"}}"),
-                fixture.send(TestRequest.get(ApiProtocol.PUBLISHED).as("ada")),
+                fixture.send(TestRequest.get(PublishedResources.PUBLISHED).as("ada")),
                 fixture.send(TestRequest.get(APP + "/deployments/" + FakePublishing.DEPLOYMENT)
                         .as("ada")));
         for (Answer.Whole answer : answers) {
