@@ -44,12 +44,12 @@ final class AppsDirectory {
     private final List<ProviderSettings> providers;
 
     AppsDirectory(Settings settings, AppKinds kinds) {
-        this.directory = settings.appsDirectory();
-        this.configured = settings.apps();
+        this.directory = settings.storage().appsDirectory();
+        this.configured = settings.catalog().apps();
         this.kinds = kinds;
         this.hosts = HostClaims.of(settings);
         this.containers = ContainerReader.of(settings.node().docker().images());
-        this.providers = settings.providers();
+        this.providers = settings.signIn().providers();
     }
 
     /// @param app the app, or empty if the directory looks like an app but has errors

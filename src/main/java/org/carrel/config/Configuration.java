@@ -47,7 +47,8 @@ public record Configuration(
     /// Returns a configuration with generated settings and no settings file. Apps can still be added to and removed
     /// from the apps directory.
     public static Configuration fixed(Settings settings, Path nominal, SettingsSchema schema, MachineSize machine) {
-        DefaultPaths defaultPaths = new DefaultPaths(nominal, settings.stateDirectory(), settings.runDirectory());
+        DefaultPaths defaultPaths = new DefaultPaths(
+                nominal, settings.stateDirectory(), settings.storage().runDirectory());
         return new Configuration(
                 Optional.of(nominal), Map.of(), Map.of(), schema, defaultPaths, machine, Optional.of(settings));
     }

@@ -33,8 +33,9 @@ public final class HostClaims {
 
     /// Returns an instance in which the apps of the settings file have already claimed their host names.
     static HostClaims of(Settings settings) {
-        HostClaims claims = new HostClaims(settings.hosts(), settings.contentDomain());
-        for (App app : settings.apps())
+        HostClaims claims =
+                new HostClaims(settings.http().hosts(), settings.http().contentDomain());
+        for (App app : settings.catalog().apps())
             for (String host : app.service().map(Service::hosts).orElse(List.of()))
                 claims.owners.putIfAbsent(host, app.id());
         return claims;

@@ -87,13 +87,16 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             ServiceAddresses services,
             Optional<SettingsReport> problem) {
         boolean hasSameApps(State other) {
-            return apps.equals(other.apps) && settings.machines().equals(other.settings.machines());
+            return apps.equals(other.apps)
+                    && settings.catalog()
+                            .machines()
+                            .equals(other.settings.catalog().machines());
         }
 
         String ids() {
             return Stream.concat(
                             apps.stream().map(App::id),
-                            settings.machines().stream().map(MachineApp::id))
+                            settings.catalog().machines().stream().map(MachineApp::id))
                     .map(AppId::value)
                     .collect(Collectors.joining(","));
         }
@@ -164,17 +167,17 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public List<MachineApp> machines() {
-        return state.settings().machines();
+        return state.settings().catalog().machines();
     }
 
     @Override
     public Allowance allowance(App app, Owner user) {
-        return state.settings().groups().of(app, user, groups.apply(user));
+        return state.settings().catalog().groups().of(app, user, groups.apply(user));
     }
 
     @Override
     public Optional<String> quotaGroup(Owner user) {
-        return state.settings().groups().accountingGroup(groups.apply(user));
+        return state.settings().catalog().groups().accountingGroup(groups.apply(user));
     }
 
     @Override
@@ -184,7 +187,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public Branding branding() {
-        return state.settings().branding();
+        return state.settings().catalog().branding();
     }
 
     @Override
@@ -317,14 +320,14 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             Optional<SettingsReport> fileFindings,
             SettingsReport.Collector findings) {
         Set<AppId> taken = new HashSet<>();
-        settings.apps().forEach(app -> taken.add(app.id()));
-        settings.machines().forEach(app -> taken.add(app.id()));
+        settings.catalog().apps().forEach(app -> taken.add(app.id()));
+        settings.catalog().machines().forEach(app -> taken.add(app.id()));
         Map<AppId, App> directoryApps = new HashMap<>();
         for (var found : new AppsDirectory(settings, configuration.schema().kinds()).scan(taken, findings))
             found.app()
                     .or(() -> Optional.ofNullable(before.get(found.id())))
                     .ifPresent(app -> directoryApps.put(found.id(), app));
-        List<App> apps = new ArrayList<>(settings.apps());
+        List<App> apps = new ArrayList<>(settings.catalog().apps());
         directoryApps.values().stream()
                 .sorted((a, b) -> a.id().compareTo(b.id()))
                 .limit(Math.max(0, SettingsReader.MAX_APPS - apps.size()))
@@ -354,18 +357,24 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
                 .ifPresent(problem -> problem.lines().forEach(line -> log.warn("could not apply settings: {}", line)));
         if (before.problem().isPresent() && next.problem().isEmpty()) log.info("settings are valid again");
         if (!before.hasSameApps(next)) log.info("apps changed apps={}", next.ids());
-        if (!before.settings().branding().equals(next.settings().branding()))
+        if (!before.settings()
+                .catalog()
+                .branding()
+                .equals(next.settings().catalog().branding()))
             log.info(
                     "portal settings changed name=\"{}\"",
-                    next.settings().branding().name());
+                    next.settings().catalog().branding().name());
         for (SettingsSection<?> section : configuration.schema().sections())
             if (section.isReloadable()
                     && !before.settings().of(section).equals(next.settings().of(section)))
                 log.info("settings changed keys={}", String.join(",", section.paths()));
-        if (!before.settings().groups().equals(next.settings().groups()))
+        if (!before.settings()
+                .catalog()
+                .groups()
+                .equals(next.settings().catalog().groups()))
             log.info(
                     "group limits changed groups={}",
-                    String.join(",", next.settings().groups().rules().keySet()));
+                    String.join(",", next.settings().catalog().groups().rules().keySet()));
     }
 
     private void warnWhenRestartIsNeeded(Settings before, Settings after) {

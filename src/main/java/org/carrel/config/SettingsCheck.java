@@ -103,10 +103,11 @@ public final class SettingsCheck {
                                 readProblem.message()
                                         + "; until this is fixed, changes to apps take effect only after a restart"));
             users(settings, apps, checks, more);
-            for (ProviderSettings provider : settings.providers()) checkProvider(provider, where, checks, more);
+            for (ProviderSettings provider : settings.signIn().providers())
+                checkProvider(provider, where, checks, more);
             settings.cluster().peersFile().ifPresent(file -> peers(file, checks, more));
-            settings.tls().ifPresent(tls -> checkCertificate(tls, checks, more));
-            if (settings.tls().isEmpty())
+            settings.http().tls().ifPresent(tls -> checkCertificate(tls, checks, more));
+            if (settings.http().tls().isEmpty())
                 for (App app : apps)
                     if (app.service()
                             .flatMap(Service::front)
@@ -124,8 +125,11 @@ public final class SettingsCheck {
             checks.memoryLimitProblem()
                     .ifPresent(reason -> more.warning(
                             where, "memory limits for sessions cannot be enforced on this node: " + reason));
-            for (String reason : checks.accountProblems(settings.accounts())) more.warning(where, reason);
-            settings.pamService().flatMap(checks::pamProblem).ifPresent(reason -> more.warning(where, reason));
+            for (String reason : checks.accountProblems(settings.sessions().accounts())) more.warning(where, reason);
+            settings.sessions()
+                    .pamService()
+                    .flatMap(checks::pamProblem)
+                    .ifPresent(reason -> more.warning(where, reason));
             for (SettingsSection<?> section : configuration.schema().sections())
                 section.warnings(settings, checks).forEach(warning -> more.warning(where, warning));
             report = report.plus(more.report());
@@ -142,7 +146,7 @@ public final class SettingsCheck {
     /// Checks the users file. Findings do not quote the file, because its lines contain password hashes.
     private static void users(
             Settings settings, List<App> apps, MachineChecks checks, SettingsReport.Collector findings) {
-        Path file = settings.usersFile();
+        Path file = settings.signIn().usersFile();
         SourcePosition sourcePosition = SourcePosition.of(file.toString());
         if (!Files.exists(file)) {
             findings.error(
@@ -164,7 +168,7 @@ public final class SettingsCheck {
             for (App app : apps)
                 if (!app.service().map(Service::anonymous).orElse(false))
                     checkAudience(app.id(), app.audience(), people.all(), sourcePosition, findings);
-            for (MachineApp app : settings.machines())
+            for (MachineApp app : settings.catalog().machines())
                 checkAudience(app.id(), app.audience(), people.all(), sourcePosition, findings);
         }
         for (String difference : checks.differingUsers()) findings.warning(sourcePosition, difference);
@@ -281,10 +285,10 @@ public final class SettingsCheck {
     }
 
     private static List<App> apps(Settings settings, Configuration configuration, SettingsReport.Collector findings) {
-        List<App> apps = new ArrayList<>(settings.apps());
+        List<App> apps = new ArrayList<>(settings.catalog().apps());
         Set<AppId> taken = new HashSet<>();
         apps.forEach(app -> taken.add(app.id()));
-        settings.machines().forEach(app -> taken.add(app.id()));
+        settings.catalog().machines().forEach(app -> taken.add(app.id()));
         new AppsDirectory(settings, configuration.schema().kinds())
                 .scan(taken, findings)
                 .forEach(found -> found.app().ifPresent(apps::add));
@@ -292,19 +296,22 @@ public final class SettingsCheck {
     }
 
     private static String summary(Settings settings, SettingsSchema schema, List<App> apps) {
-        String origins = settings.contentDomain()
+        String origins = settings.http()
+                .contentDomain()
                 .map(domain -> "each session has its own host name under *." + domain)
                 .orElse("path mode: all sessions use the portal's host name, which is safe only for trusted apps");
         return "  listens on "
                 + String.join(
-                        ", ", settings.listen().stream().map(Object::toString).toList()) + "\n  "
+                        ", ",
+                        settings.http().listen().stream().map(Object::toString).toList()) + "\n  "
                 + origins + "\n  node " + settings.node().name() + " provides "
                 + Quantities.format(settings.node().capacity().total().memoryBytes() >> 20 << 20) + " of memory and "
                 + settings.node().capacity().total().cpuMillis() / 1000.0 + " cores for at most "
                 + settings.node().capacity().sessions() + " sessions\n  apps: "
                 + Stream.concat(
                                 apps.stream().map(app -> app.id() + " (" + app.kind() + ")"),
-                                settings.machines().stream().map(app -> app.id() + " (pool " + app.pool() + ")"))
+                                settings.catalog().machines().stream()
+                                        .map(app -> app.id() + " (pool " + app.pool() + ")"))
                         .reduce((all, next) -> all + ", " + next)
                         .orElse("none")
                 + proxies(settings)
@@ -321,7 +328,7 @@ public final class SettingsCheck {
     /// any client can impersonate any user.
     private static String proxies(Settings settings) {
         StringBuilder text = new StringBuilder();
-        for (ProviderSettings provider : settings.providers())
+        for (ProviderSettings provider : settings.signIn().providers())
             if (provider.mechanism() instanceof HeaderSettings way)
                 text.append("\n  trusts the proxies at ")
                         .append(way.from().stream().map(Object::toString).collect(Collectors.joining(", ")))
@@ -340,10 +347,10 @@ public final class SettingsCheck {
     }
 
     private static String groups(Settings settings) {
-        if (settings.groups().rules().isEmpty()) return "";
+        if (settings.catalog().groups().rules().isEmpty()) return "";
         return "\n  group limits (a user in several groups gets the most"
                 + " generous limit; the app's limits also apply):\n"
-                + settings.groups().rules().entrySet().stream()
+                + settings.catalog().groups().rules().entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
                         .map(group -> "    " + group.getKey() + ": " + formatRule(group.getValue()))
                         .collect(Collectors.joining("\n"));
@@ -351,7 +358,7 @@ public final class SettingsCheck {
 
     private static String providers(Settings settings) {
         StringBuilder text = new StringBuilder();
-        for (ProviderSettings provider : settings.providers())
+        for (ProviderSettings provider : settings.signIn().providers())
             if (provider.mechanism() instanceof OidcSettings oidc) {
                 ProviderAddresses ours =
                         new ProviderAddresses(oidc.portal().orElseGet(settings::portal), provider.id());

@@ -57,8 +57,8 @@ public final class AppServices {
                 processLauncher,
                 app -> kinds.findProblem(app, launchers),
                 settings.node().labels(),
-                Launchers.agentDirectory(settings).resolve("fetches"),
-                settings.runDirectory()));
+                StateDirectory.AGENT.in(settings).resolve("fetches"),
+                settings.storage().runDirectory()));
         catalog = sources;
     }
 

@@ -48,7 +48,7 @@ final class ClusterMembership implements Members, AutoCloseable {
                         new MdnsNames(trust.derive("callsigns")),
                         peering.probes(),
                         Optional.of(engines(trust.mutual(Role.ALL)))),
-                Launchers.membershipDirectory(settings),
+                StateDirectory.MEMBERSHIP.in(settings),
                 sessions.agent,
                 peering.clusterViews(),
                 () -> new Membership.Advertisement(

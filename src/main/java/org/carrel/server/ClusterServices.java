@@ -145,7 +145,7 @@ public final class ClusterServices implements AutoCloseable {
         ClusterTrust trust = node.closer.add(ClusterTrust.open(
                 node.clusterKey.get(),
                 node.identity.orElseThrow(),
-                Launchers.nodeDirectory(node.settings),
+                StateDirectory.NODE.in(node.settings),
                 node.settings.node().roles(),
                 node.time));
         return new ClusterServices(node, local, protocol, trust, listening);
@@ -199,7 +199,7 @@ public final class ClusterServices implements AutoCloseable {
                     settings.cluster().web().peerUrls(),
                     Stream.concat(settings.cluster().peers().stream(), issuers(trust).stream())
                             .toList(),
-                    Membership.savedPeers(Launchers.membershipDirectory(settings)),
+                    Membership.savedPeers(StateDirectory.MEMBERSHIP.in(settings)),
                     clusterViews);
             Peers asGateway = () -> isGateway(trust) ? knownPeers.peerAddresses() : List.of();
             PeerSessionViews neighbours = closer.add(new PeerSessionViews(
@@ -252,10 +252,10 @@ public final class ClusterServices implements AutoCloseable {
     /// Call this before the agent opens. If the disk was copied from another node, the journal lists that node's
     /// sessions, so it is moved aside.
     static NodeIdentity identity(Settings settings) throws IOException {
-        NodeIdentity me = NodeIdentity.open(Launchers.nodeDirectory(settings));
+        NodeIdentity me = NodeIdentity.open(StateDirectory.NODE.in(settings));
         if (me.copiedFrom().isEmpty()) return me;
         NodeId other = me.copiedFrom().get();
-        Path journal = Launchers.agentDirectory(settings).resolve("journal");
+        Path journal = StateDirectory.AGENT.in(settings).resolve("journal");
         if (Files.exists(journal)) Files.move(journal, journal.resolveSibling("journal.of-" + other));
         return me;
     }

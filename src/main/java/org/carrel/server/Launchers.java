@@ -59,29 +59,34 @@ public final class Launchers implements AutoCloseable {
         return new Launchers(
                 directories,
                 Optional.of(new Root(starter, account, rootSetup.get())),
-                PasswordProviders.start(settings.providers()));
+                PasswordProviders.start(settings.signIn().providers()));
     }
 
     public static Launchers ofOneUid(Settings settings) throws IOException {
-        if (!settings.accounts().isEmpty())
+        if (!settings.sessions().accounts().isEmpty())
             log.warn("sessions.accounts has no effect because Carrel was not started as root");
-        return new Launchers(directories(settings), Optional.empty(), PasswordProviders.start(settings.providers()));
+        return new Launchers(
+                directories(settings),
+                Optional.empty(),
+                PasswordProviders.start(settings.signIn().providers()));
     }
 
     public static Directories directories(Settings settings) {
-        Directories own = Directories.below(settings.stateDirectory(), settings.runDirectory())
+        Directories own = Directories.below(
+                        settings.stateDirectory(), settings.storage().runDirectory())
                 .withEngine(settings.node().docker().socket())
-                .withRservers(settings.apps().stream()
+                .withRservers(settings.catalog().apps().stream()
                         .flatMap(app -> app.attachment().stream())
                         .map(Attachment::server)
                         .flatMap(server -> server instanceof Endpoint.Unix(var path) ? Stream.of(path) : Stream.empty())
                         .distinct()
                         .toList());
-        return settings.sharedHomes()
+        return settings.storage()
+                .sharedHomes()
                 .map(own::withHomes)
                 .orElse(own)
-                .withAccounts(settings.accounts())
-                .withPamService(settings.pamService());
+                .withAccounts(settings.sessions().accounts())
+                .withPamService(settings.sessions().pamService());
     }
 
     public void dropRootPrivileges(Settings settings, FeatureSet features) throws IOException, InterruptedException {
@@ -89,8 +94,8 @@ public final class Launchers implements AutoCloseable {
         ServiceAccount account = root.get().account();
         transferOwnership(settings, features);
         openEveryJar();
-        if (settings.mail().isPresent()) Mailer.openLibrary();
-        if (OidcSettings.of(settings.providers()).findAny().isPresent()) OidcProviders.openLibrary();
+        if (settings.operations().mail().isPresent()) Mailer.openLibrary();
+        if (OidcSettings.of(settings.signIn().providers()).findAny().isPresent()) OidcProviders.openLibrary();
         root.get().ahead().await();
         Privileges.dropTo(account.uid(), account.gid());
         log.info("dropped root privileges uid={} gid={}", account.uid(), account.gid());
@@ -108,15 +113,17 @@ public final class Launchers implements AutoCloseable {
                     && Files.getAttribute(path, "unix:uid").equals(account.uid());
             if (!isDone) account.chownRecursively(path);
         }
-        if (Files.exists(settings.usersFile())) account.grantReadAccess(settings.usersFile());
+        if (Files.exists(settings.signIn().usersFile()))
+            account.grantReadAccess(settings.signIn().usersFile());
         Optional<Path> login = settings.node().docker().login().filter(Files::exists);
         if (login.isPresent()) account.grantReadAccess(login.get());
-        for (OidcSettings provider : OidcSettings.of(settings.providers()).toList()) {
+        for (OidcSettings provider :
+                OidcSettings.of(settings.signIn().providers()).toList()) {
             Optional<Path> secret = provider.secretFile().filter(Files::exists);
             if (secret.isPresent()) account.grantReadAccess(secret.get());
         }
         for (Feature feature : features) feature.prepareAsRoot(settings, account);
-        Optional<Path> mail = settings.mail().flatMap(MailSettings::passwordFile);
+        Optional<Path> mail = settings.operations().mail().flatMap(MailSettings::passwordFile);
         if (mail.isPresent()) account.grantReadAccess(mail.get());
     }
 
@@ -141,70 +148,12 @@ public final class Launchers implements AutoCloseable {
     /// Returns the location of the users' uid assignments. If homes are shared, the assignments are stored next to
     /// the homes, because all nodes must use the same uids.
     public static Path uids(Settings settings) {
-        return uids(settings.sharedHomes().orElse(settings.stateDirectory()));
+        return uids(settings.storage().sharedHomes().orElse(settings.stateDirectory()));
     }
 
     /// Returns the default location of the uid assignments, which applies unless several processes share them.
     public static Path uids(Path stateDirectory) {
         return stateDirectory.resolve("uids");
-    }
-
-    public static Path agentDirectory(Settings settings) {
-        return StateDirectory.AGENT.in(settings);
-    }
-
-    /// Returns the path of the socket through which local commands call the API without a token.
-    public static Path localSocket(Settings settings) {
-        return agentDirectory(settings).resolve("local.sock");
-    }
-
-    public static Path authDirectory(Settings settings) {
-        return StateDirectory.AUTH.in(settings);
-    }
-
-    public static Path storeDirectory(Settings settings) {
-        return StateDirectory.STORE.in(settings);
-    }
-
-    public static Path nodeDirectory(Settings settings) {
-        return StateDirectory.NODE.in(settings);
-    }
-
-    public static Path homeDirectory(Settings settings) {
-        return StateDirectory.HOME.in(settings);
-    }
-
-    static Path auditDirectory(Settings settings) {
-        return StateDirectory.AUDIT.in(settings);
-    }
-
-    public static Path ledgerDirectory(Settings settings) {
-        return StateDirectory.LEDGER.in(settings);
-    }
-
-    static Path sessionLogDirectory(Settings settings) {
-        return StateDirectory.SESSION_LOGS.in(settings);
-    }
-
-    /// Returns the file that lists the ended sessions. It is stored next to the session logs.
-    static Path historyFile(Settings settings) {
-        return sessionLogDirectory(settings).resolve("history.jsonl");
-    }
-
-    static Path portalDirectory(Settings settings) {
-        return StateDirectory.PORTAL.in(settings);
-    }
-
-    public static Path publishingDirectory(Settings settings) {
-        return StateDirectory.PUBLISHING.in(settings);
-    }
-
-    public static Path publishedDirectory(Settings settings) {
-        return StateDirectory.PUBLISHED.in(settings);
-    }
-
-    static Path membershipDirectory(Settings settings) {
-        return StateDirectory.MEMBERSHIP.in(settings);
     }
 
     /// Returns the identity with which Carrel would read files at runtime if the current user started it now.

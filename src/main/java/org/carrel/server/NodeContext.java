@@ -43,8 +43,8 @@ public final class NodeContext {
         this.configuration = configuration;
         this.clusterKey = clusterKey;
         this.closer = closer;
-        audit = closer.add(AuditLog.open(Launchers.auditDirectory(settings), time));
-        store = closer.add(ReplicatedStore.open(Launchers.storeDirectory(settings), time));
+        audit = closer.add(AuditLog.open(StateDirectory.AUDIT.in(settings), time));
+        store = closer.add(ReplicatedStore.open(StateDirectory.STORE.in(settings), time));
         legacy = closer.add(new LegacyBridge(settings.stateDirectory()));
         users = new UserServices(
                 settings, store, legacy, launchers.passwordProviders(), clusterKey, audit, time, closer);

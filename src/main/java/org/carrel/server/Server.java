@@ -227,8 +227,8 @@ public final class Server implements AutoCloseable {
     }
 
     private Optional<ListenerCertificate> openCertificate() throws IOException {
-        if (settings.tls().isEmpty()) return Optional.empty();
-        Settings.Tls files = settings.tls().get();
+        if (settings.http().tls().isEmpty()) return Optional.empty();
+        Settings.Tls files = settings.http().tls().get();
         ListenerCertificate opened = closer.add(ListenerCertificate.open(files.certificate(), files.key(), node.time));
         sessions.metrics.gauge(
                 "carrel_certificate_ends_seconds",

@@ -130,10 +130,10 @@ public final class ServerProcess {
                 HeapTrimmer _ = HeapTrimmer.start()) {
             lifecycle.opening();
             Optional<ClusterKey> clusterKey = ClusterServices.loadKey(settings);
-            kinds.readAsRoot(settings.apps());
+            kinds.readAsRoot(settings.catalog().apps());
             launchers.dropRootPrivileges(settings, features);
             if (from.hasPredecessor()) {
-                StartupChecks.checkUsersFile(settings.usersFile());
+                StartupChecks.checkUsersFile(settings.signIn().usersFile());
                 warmUp(launchers, warmUpTask);
             }
             from.receive();
@@ -237,7 +237,7 @@ public final class ServerProcess {
         System.out.println("carrel: process " + successor.pid() + " took over"
                 + (remaining == 0 ? "" : "; this process will exit after finishing " + remaining + " requests"));
         new RetiredGateway(handoff, server::sessionStreams, RetiredGateway.Receiver.of(successor))
-                .run(settings.upgradeDrain(), this::isShutdownRequested);
+                .run(settings.operations().upgradeDrain(), this::isShutdownRequested);
         server.closeAfterHandoff();
     }
 
@@ -282,7 +282,7 @@ public final class ServerProcess {
                 RetiredGateway.Receiver.of(server.gateway(), new PredecessorSessionLeases(server.agent())));
         Thread.ofPlatform().daemon().name("lingering").start(() -> {
             try {
-                rest.run(settings.upgradeDrain(), this::isShutdownRequested);
+                rest.run(settings.operations().upgradeDrain(), this::isShutdownRequested);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -52,8 +52,8 @@ public final class SessionServices {
         closer.add(new SessionAuditor(agent, node.audit, time));
         endedLogs = closer.add(new SessionLogArchive(
                 agent, agent::log, agent.writtenFiles()::deleteBefore, settingsMapping.endedLogs(), time));
-        history =
-                closer.add(new SessionHistory(agent, Launchers.historyFile(node.settings), node.users.statuses, time));
+        history = closer.add(
+                new SessionHistory(agent, StateDirectory.historyFile(node.settings), node.users.statuses, time));
         metrics.counter(
                 "carrel.audit.entries", "Number of entries written to the audit log", Map.of(), node.audit::written);
         metrics.counter(

@@ -27,8 +27,8 @@ public record SettingsMapping(Settings settings) {
         AgentSettings defaults = AgentSettings.of(
                 settings.node().name(),
                 ProgramVersion.current().toString(),
-                Launchers.agentDirectory(settings),
-                settings.runDirectory(),
+                StateDirectory.AGENT.in(settings),
+                settings.storage().runDirectory(),
                 settings.node().capacity(),
                 launcher.isolation());
         return new AgentSettings(
@@ -40,8 +40,8 @@ public record SettingsMapping(Settings settings) {
                 defaults.reservationTimeout(),
                 defaults.endedRetention(),
                 defaults.sampleInterval(),
-                settings.limits().diskReserveBytes(),
-                settings.limits().logBytes(),
+                settings.http().limits().diskReserveBytes(),
+                settings.http().limits().logBytes(),
                 defaults.logCopies(),
                 defaults.isolation(),
                 settings.node().labels());
@@ -49,19 +49,21 @@ public record SettingsMapping(Settings settings) {
 
     SessionLogArchive.Options endedLogs() {
         return new SessionLogArchive.Options(
-                Launchers.sessionLogDirectory(settings),
-                settings.sessionLogs().keep(),
-                settings.sessionLogs().syslog() ? SessionLogArchive.Options.LOGGER : List.of());
+                StateDirectory.SESSION_LOGS.in(settings),
+                settings.sessions().sessionLogs().keep(),
+                settings.sessions().sessionLogs().syslog() ? SessionLogArchive.Options.LOGGER : List.of());
     }
 
     GatewaySettings gateway(Optional<ListenerCertificate> certificate) {
-        Settings.Limits limits = settings.limits();
+        Settings.Limits limits = settings.http().limits();
         GatewaySettings defaults =
-                GatewaySettings.on(socketAddress(settings.listen().getFirst()));
+                GatewaySettings.on(socketAddress(settings.http().listen().getFirst()));
         GatewayLimits.Counts counts = GatewayLimits.Counts.DEFAULT;
         GatewayLimits.Timeouts timeouts = GatewayLimits.Timeouts.DEFAULT;
         return new GatewaySettings(
-                settings.listen().stream().map(SettingsMapping::socketAddress).toList(),
+                settings.http().listen().stream()
+                        .map(SettingsMapping::socketAddress)
+                        .toList(),
                 new GatewayLimits(
                         new GatewayLimits.Sizes(
                                 limits.headBytes(),
@@ -86,12 +88,12 @@ public record SettingsMapping(Settings settings) {
                                 timeouts.stall(),
                                 timeouts.ping(),
                                 timeouts.recheck())),
-                settings.drain(),
-                settings.trustedProxies(),
+                settings.operations().drain(),
+                settings.http().trustedProxies(),
                 certificate.map(it -> it::context),
                 defaults.eventLoops(),
                 defaults.nativeEpoll(),
-                Optional.of(Launchers.localSocket(settings)));
+                Optional.of(StateDirectory.localSocket(settings)));
     }
 
     private static InetSocketAddress socketAddress(Settings.Listen listen) {
@@ -101,7 +103,7 @@ public record SettingsMapping(Settings settings) {
     /// Returns the host names that Carrel serves: the configured names, localhost and the machine's own IP
     /// addresses.
     public Addresses addresses() throws IOException {
-        Set<String> hosts = new HashSet<>(settings.hosts());
+        Set<String> hosts = new HashSet<>(settings.http().hosts());
         hosts.add("localhost");
         for (NetworkInterface network : NetworkInterface.networkInterfaces().toList())
             for (InetAddress address : network.inetAddresses().toList()) {
@@ -111,18 +113,20 @@ public record SettingsMapping(Settings settings) {
                 hosts.add(text.indexOf(':') < 0 ? text : "[" + text + "]");
             }
         hosts.add("[::1]");
-        return new Addresses(hosts, settings.contentDomain().map(domain -> domain.toLowerCase(Locale.ROOT)));
+        return new Addresses(hosts, settings.http().contentDomain().map(domain -> domain.toLowerCase(Locale.ROOT)));
     }
 
     String portalHost() {
-        return settings.hosts().isEmpty() ? "localhost" : settings.hosts().getFirst();
+        return settings.http().hosts().isEmpty()
+                ? "localhost"
+                : settings.http().hosts().getFirst();
     }
 
     Optional<String> diskWarning() {
         Path state = settings.stateDirectory();
         try {
             long free = Files.getFileStore(state).getUsableSpace();
-            return free >= settings.limits().diskReserveBytes()
+            return free >= settings.http().limits().diskReserveBytes()
                     ? Optional.empty()
                     : Optional.of("the disk that holds " + state + " has only " + (free >> 20) + " MiB free");
         } catch (IOException gone) {
@@ -131,6 +135,6 @@ public record SettingsMapping(Settings settings) {
     }
 
     String scheme() {
-        return settings.tls().isPresent() ? "https" : "http";
+        return settings.http().tls().isPresent() ? "https" : "http";
     }
 }

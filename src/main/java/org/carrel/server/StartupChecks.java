@@ -43,13 +43,14 @@ public final class StartupChecks {
     ///     expected to be in use
     public static void run(Settings settings, OptionHints hints, List<ListeningSocket> inherited)
             throws IOException, StartException {
-        Path state = Launchers.agentDirectory(settings);
+        Path state = StateDirectory.AGENT.in(settings);
         checkWritable(state, hints);
         if (inherited.isEmpty()) checkNotRunning(state, settings.stateDirectory(), hints);
-        for (Settings.Listen listen : settings.listen())
+        for (Settings.Listen listen : settings.http().listen())
             if (inherited.stream().noneMatch(it -> it.isBoundTo(socketAddress(listen)))) checkPortFree(listen, hints);
-        settings.providers().forEach(StartupChecks::checkPamService);
-        settings.pamService()
+        settings.signIn().providers().forEach(StartupChecks::checkPamService);
+        settings.sessions()
+                .pamService()
                 .flatMap(ProcessLauncher::pamProblem)
                 .ifPresent(
                         reason -> log.warn("cannot start sessions under users' Linux accounts cause=\"{}\"", reason));
@@ -138,7 +139,7 @@ public final class StartupChecks {
         List<ListeningSocket> all = new ArrayList<>(inherited);
         if (!Privileges.isRoot()) return all;
         int free = firstUnprivilegedPort();
-        for (Settings.Listen listen : settings.listen()) {
+        for (Settings.Listen listen : settings.http().listen()) {
             InetSocketAddress address = socketAddress(listen);
             if (listen.port() > 0 && listen.port() < free && inherited.stream().noneMatch(it -> it.isBoundTo(address)))
                 all.add(ListeningSocket.bind(address));

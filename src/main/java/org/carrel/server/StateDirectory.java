@@ -42,4 +42,14 @@ public enum StateDirectory {
     public Path in(Path stateDirectory) {
         return stateDirectory.resolve(directoryName);
     }
+
+    /// Returns the path of the socket through which local commands call the API without a token.
+    public static Path localSocket(Settings settings) {
+        return AGENT.in(settings).resolve("local.sock");
+    }
+
+    /// Returns the file that lists the ended sessions. It is stored next to the session logs.
+    static Path historyFile(Settings settings) {
+        return SESSION_LOGS.in(settings).resolve("history.jsonl");
+    }
 }

@@ -100,7 +100,7 @@ public final class TakeOver {
     }
 
     static Path controlSocket(Settings settings) {
-        return Launchers.agentDirectory(settings).resolve("control.sock");
+        return StateDirectory.AGENT.in(settings).resolve("control.sock");
     }
 
     public boolean hasPredecessor() {

@@ -69,7 +69,7 @@ public final class UserServices {
         otherNodes =
                 _ -> new RemoteUserNames.Availability.Unknown(settings.node().name());
         RemoteUserNames namesOnOtherNodes = name -> otherNodes.check(name);
-        file = closer.add(UsersFile.open(settings.usersFile()));
+        file = closer.add(UsersFile.open(settings.signIn().usersFile()));
         registry = new UserRegistry(store, time);
 
         legacy.add(new LegacyUsers(store, registry));
@@ -81,14 +81,19 @@ public final class UserServices {
                 registry,
                 file,
                 namesOnOtherNodes,
-                settings.providers().stream().collect(Collectors.toMap(ProviderSettings::id, ProviderSettings::groups)),
+                settings.signIn().providers().stream()
+                        .collect(Collectors.toMap(ProviderSettings::id, ProviderSettings::groups)),
                 time);
         passwordProviders = unopened.open(time);
-        HeaderProviders proxies = new HeaderProviders(settings.providers());
+        HeaderProviders proxies = new HeaderProviders(settings.signIn().providers());
         administration = new UserService(
-                registry, file, namesOnOtherNodes, proxies.ids(), OidcProviders.ids(settings.providers()));
+                registry,
+                file,
+                namesOnOtherNodes,
+                proxies.ids(),
+                OidcProviders.ids(settings.signIn().providers()));
         auth = Auth.open(
-                Launchers.authDirectory(settings),
+                StateDirectory.AUTH.in(settings),
                 store,
                 registry,
                 clusterKey.flatMap(key -> key.tryDerive(ClusterServices.COOKIES)),
@@ -106,10 +111,10 @@ public final class UserServices {
         legacy.add(new LegacyCredentials(store, auth, registry, time));
         // Use the wall clock, because the monotonic clock would not reflect a correction made after startup.
         InstantSource wallTime = InstantSource.system();
-        providers =
-                auth.providerSignIn(OidcProviders.open(settings.providers(), settings.portal(), wallTime), wallTime);
+        providers = auth.providerSignIn(
+                OidcProviders.open(settings.signIn().providers(), settings.portal(), wallTime), wallTime);
 
-        tokenProviders = TokenProviders.of(settings.providers(), registry::user);
+        tokenProviders = TokenProviders.of(settings.signIn().providers(), registry::user);
     }
 
     /// Starts comparing users with the other nodes and with the identity providers.

@@ -131,7 +131,7 @@ public final class WebServices {
         MachineAppStarter machineApps =
                 node.extensions.find(MachineAppStarter.class).orElse(MachineAppStarter.NONE);
         PortalSettings settings = new PortalSettings(
-                node.settings.limits().visitors(),
+                node.settings.http().limits().visitors(),
                 new SessionFailoverRule(node.settings.cluster().failoverDelay(), node.apps.kinds::keepsFiles));
         return new SessionPages(
                 responses, links, lookup, actions, node.users.auth, cluster.codes, machines, machineApps, settings);

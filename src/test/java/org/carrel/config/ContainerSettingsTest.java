@@ -44,8 +44,10 @@ class ContainerSettingsTest {
                         directory.resolve("e.sock"),
                         List.of("rocker/*"),
                         Optional.of(directory.resolve("login.json"))));
-        assertThat(settings.apps()).extracting(app -> app.kind().value()).containsExactly("web", "web");
-        assertThat(settings.apps())
+        assertThat(settings.catalog().apps())
+                .extracting(app -> app.kind().value())
+                .containsExactly("web", "web");
+        assertThat(settings.catalog().apps())
                 .extracting(app -> app.launching().container().orElseThrow())
                 .containsExactly(
                         new Container("rocker/shiny:4"),

@@ -54,6 +54,7 @@ class ExampleSettingsTest {
         assertThat(compose.load()).isInstanceOfSatisfying(Loaded.Usable.class, usable -> {
             assertThat(usable.report().findings()).isEmpty();
             FrontRules front = usable.settings()
+                    .catalog()
                     .apps()
                     .getFirst()
                     .service()

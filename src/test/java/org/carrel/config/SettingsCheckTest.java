@@ -26,7 +26,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.server.Launchers;
+import org.carrel.server.StateDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -275,7 +275,7 @@ class SettingsCheckTest {
     void an_empty_users_file_is_fine_once_a_user_was_added() throws Exception {
         new SettingsFixture(directory).file(directory.resolve("users"), "");
         users = List.of();
-        Path records = Files.createDirectories(Launchers.storeDirectory(new SettingsFixture(directory).settings()));
+        Path records = Files.createDirectories(StateDirectory.STORE.in(new SettingsFixture(directory).settings()));
         try (ReplicatedStore store = ReplicatedStore.open(records, InstantSource.system())) {
             UserRegistry registry = new UserRegistry(store, InstantSource.system());
             assertThat(text(check("log: plain\n"))).contains("there are no users yet");

@@ -141,7 +141,7 @@ class SettingsTest {
         assertThat(gateway.node().capacity().sessions()).isZero();
         Settings agent =
                 fixture().file("listen: 0.0.0.0:9090\nnode: {roles: [agent]}\n").settings();
-        assertThat(agent.listen()).containsExactly(new Listen("127.0.0.1", 9090));
+        assertThat(agent.http().listen()).containsExactly(new Listen("127.0.0.1", 9090));
         assertThat(agent.node().capacity().sessions()).isEqualTo(100);
     }
 
@@ -156,8 +156,10 @@ class SettingsTest {
                   desk: {pool: desks, groups: []}
                 """).settings();
         Audience administrators = new Audience(Set.of(), Set.of("admin"));
-        assertThat(settings.apps()).extracting(App::audience).containsOnly(administrators);
-        assertThat(settings.machines()).extracting(MachineApp::audience).containsOnly(administrators);
+        assertThat(settings.catalog().apps()).extracting(App::audience).containsOnly(administrators);
+        assertThat(settings.catalog().machines())
+                .extracting(MachineApp::audience)
+                .containsOnly(administrators);
     }
 
     @Test
@@ -173,7 +175,7 @@ class SettingsTest {
                   a: {kind: web, memory: 100M, memory-limit: 2G, cpu-limit: 1.5, seats: 2}
                   b: {kind: web, memory: 100M, memory-limit: unlimited}
                   c: {kind: web, memory: 100M}
-                """).settings().apps();
+                """).settings().catalog().apps();
         assertThat(apps).extracting(app -> app.demand().memoryBytes()).containsOnly(100L << 20);
         assertThat(apps).extracting(app -> app.limits().memoryBytes()).containsExactly(2L << 30, 0L, 100L << 20);
         assertThat(apps).extracting(app -> app.limits().cpuMillis()).containsExactly(1500, 0, 0);
@@ -638,9 +640,9 @@ class SettingsTest {
                 .variable("CARREL_LISTEN", "127.0.0.1:2")
                 .variable("CARREL_DRAIN", "2s")
                 .flag("listen", "127.0.0.1:3");
-        assertThat(written.settings().listen()).containsExactly(new Listen("127.0.0.1", 3));
-        assertThat(written.settings().drain()).isEqualTo(Duration.ofSeconds(2));
-        assertThat(written.settings().log()).isEqualTo(LogFormat.JSON);
+        assertThat(written.settings().http().listen()).containsExactly(new Listen("127.0.0.1", 3));
+        assertThat(written.settings().operations().drain()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(written.settings().operations().log()).isEqualTo(LogFormat.JSON);
     }
 
     @Test
@@ -654,10 +656,10 @@ class SettingsTest {
                 .variable("CARREL_APPS_OLD_FAITHFUL_GROUPS", "[stats, r]")
                 .settings();
         assertThat(settings.node().capacity().total().memoryBytes()).isEqualTo(2L << 30);
-        assertThat(settings.usersFile()).isEqualTo(Path.of("/etc/people"));
-        assertThat(settings.hosts()).containsExactly("a.example", "b.example");
-        assertThat(settings.apps().getFirst().title()).isEqualTo("Geyser");
-        assertThat(settings.apps().getFirst().audience().groups()).containsExactlyInAnyOrder("stats", "r");
+        assertThat(settings.signIn().usersFile()).isEqualTo(Path.of("/etc/people"));
+        assertThat(settings.http().hosts()).containsExactly("a.example", "b.example");
+        assertThat(settings.catalog().apps().getFirst().title()).isEqualTo("Geyser");
+        assertThat(settings.catalog().apps().getFirst().audience().groups()).containsExactlyInAnyOrder("stats", "r");
     }
 
     @Test
@@ -688,7 +690,7 @@ class SettingsTest {
                 .settings();
         assertThat(settings.node().roles()).containsExactly(Role.AGENT);
         assertThat(settings.node().labels()).containsEntry("gpu", "a100");
-        App app = settings.apps().getFirst();
+        App app = settings.catalog().apps().getFirst();
         assertThat(app.id().value()).isEqualTo("my-engine");
         assertThat(app.environment()).containsEntry("LANG", "C.UTF-8");
         Service service = app.service().orElseThrow();
@@ -702,6 +704,7 @@ class SettingsTest {
                         .file("apps: {my_engine: {kind: shiny}}")
                         .variable("CARREL_APPS_MY_ENGINE_KIND", "jupyter")
                         .settings()
+                        .catalog()
                         .apps())
                 .singleElement()
                 .extracting(app -> app.id() + " " + app.kind())
@@ -710,14 +713,15 @@ class SettingsTest {
 
     @Test
     void session_origins_are_the_default_only_when_listening_on_loopback() {
-        assertThat(fixture().file("listen: 127.0.0.1:80").settings().contentDomain())
+        assertThat(fixture().file("listen: 127.0.0.1:80").settings().http().contentDomain())
                 .hasValue("localhost");
         assertThat(fixture()
                         .file("listen: 0.0.0.0:80\ninsecure: true")
                         .settings()
+                        .http()
                         .contentDomain())
                 .isEmpty();
-        assertThat(fixture().file("sessions: {domain: none}").settings().contentDomain())
+        assertThat(fixture().file("sessions: {domain: none}").settings().http().contentDomain())
                 .isEmpty();
     }
 
@@ -726,7 +730,7 @@ class SettingsTest {
         App app = fixture().file("""
                 apps:
                   nginx_webserver: {kind: web, command: [nginx, "{socket}"], service: true, install: [sh, -c, "a b"], anonymous: true}
-                """).settings().apps().getFirst();
+                """).settings().catalog().apps().getFirst();
         assertThat(app.service()).contains(new Service(List.of("sh", "-c", "a b"), true));
         assertThat(app.idle()).isEqualTo(IdlePolicy.NEVER);
         assertThat(app.title()).isEqualTo("Nginx webserver");
@@ -739,7 +743,7 @@ class SettingsTest {
                   site: {kind: web, service: true, host: WWW.example.org}
                   docs: {kind: web, service: true, host: [docs.example.org, help.example.org]}
                   tool: {kind: web, service: true, trusted: true}
-                """).settings().apps();
+                """).settings().catalog().apps();
         assertThat(apps)
                 .map(app -> app.service().orElseThrow().hosts())
                 .containsExactly(
@@ -753,6 +757,7 @@ class SettingsTest {
         assertThat(fixture()
                         .file(app.formatted(500))
                         .settings()
+                        .catalog()
                         .apps()
                         .getFirst()
                         .service()
@@ -770,7 +775,7 @@ class SettingsTest {
                   other: {kind: web, per-node: 1, port: 6312, allow: [10.0.0.0/8], connections: 5, waiting: 0, wait: 2s,
                           idle: never, max-life: 1h, per-client: 7, stall: 3s, grace: never, tls-port: 6313,
                           client-ca: /etc/ca.pem}
-                """).settings().apps();
+                """).settings().catalog().apps();
         assertThat(apps).map(app -> app.service().orElseThrow().perNode()).containsExactly(2, 1);
         assertThat(apps)
                 .map(app -> app.service().orElseThrow().front().orElseThrow())
@@ -834,7 +839,7 @@ class SettingsTest {
                   a: {kind: shiny, groups: &g [one, two]}
                   b: {kind: shiny, groups: *g}
                 """).settings();
-        assertThat(settings.apps().get(1).audience().groups()).containsExactlyInAnyOrder("one", "two");
+        assertThat(settings.catalog().apps().get(1).audience().groups()).containsExactlyInAnyOrder("one", "two");
     }
 
     @Test

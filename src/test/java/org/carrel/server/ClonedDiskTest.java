@@ -24,7 +24,7 @@ class ClonedDiskTest {
     private Path temp;
 
     private static void writeForeignNodeId(Settings settings) throws Exception {
-        Path node = Files.createDirectories(Launchers.nodeDirectory(settings));
+        Path node = Files.createDirectories(StateDirectory.NODE.in(settings));
         Files.writeString(node.resolve("id"), """
                 node %s
                 machine-id ffffffffffffffff
@@ -37,7 +37,7 @@ class ClonedDiskTest {
     void moves_the_original_nodes_journal_away_and_keeps_the_new_one() throws Exception {
         Settings settings = settings();
         writeForeignNodeId(settings);
-        Path journal = Launchers.agentDirectory(settings).resolve("journal");
+        Path journal = StateDirectory.AGENT.in(settings).resolve("journal");
         Files.createDirectories(journal.resolve("adaadaadaadaadaa"));
         NodeIdentity copy = ClusterServices.identity(settings);
         assertThat(copy.copiedFrom()).contains(OTHER);
@@ -55,7 +55,7 @@ class ClonedDiskTest {
     void moves_the_original_nodes_ledger_away_and_keeps_the_new_one() throws Exception {
         Settings settings = settings();
         writeForeignNodeId(settings);
-        Path ledger = Files.createDirectories(Launchers.ledgerDirectory(settings));
+        Path ledger = Files.createDirectories(StateDirectory.LEDGER.in(settings));
         for (String file : List.of("ledger.db", "ledger.db-wal")) Files.writeString(ledger.resolve(file), file);
         UsageLedger.moveCopyAside(settings, ClusterServices.identity(settings));
         Path aside = ledger.resolve("ledger.of-" + OTHER);

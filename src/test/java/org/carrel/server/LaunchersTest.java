@@ -38,7 +38,7 @@ class LaunchersTest {
         try (Launchers launchers = Launchers.start(Optional.empty(), settings, temp.resolve("uids"))) {
             launchers.transferOwnership(settings, Features.ALL);
         }
-        Object carrels = Files.getAttribute(Launchers.agentDirectory(settings), "unix:gid");
+        Object carrels = Files.getAttribute(StateDirectory.AGENT.in(settings), "unix:gid");
         assertThat(Files.getAttribute(login, "unix:gid")).isEqualTo(carrels);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(login)))
                 .isEqualTo("rw-r-----");

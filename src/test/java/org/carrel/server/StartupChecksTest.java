@@ -34,7 +34,7 @@ class StartupChecksTest {
     void successful_checks_leave_no_files() throws Exception {
         Settings settings = settings(temporary, 0);
         StartupChecks.run(settings, OPTION_HINTS, List.of());
-        try (var left = Files.list(Launchers.agentDirectory(settings))) {
+        try (var left = Files.list(StateDirectory.AGENT.in(settings))) {
             assertThat(left).isEmpty();
         }
     }
@@ -50,7 +50,7 @@ class StartupChecksTest {
     @Test
     void detects_another_process_that_uses_the_same_state_directory() throws Exception {
         Settings settings = settings(temporary, 0);
-        Path lock = Files.createDirectories(Launchers.agentDirectory(settings)).resolve("lock");
+        Path lock = Files.createDirectories(StateDirectory.AGENT.in(settings)).resolve("lock");
         Process other = ChildJvm.start(Holder.class, Map.of(), lock.toString());
         try {
             assertThat(other.inputReader().readLine()).isEqualTo("held");

@@ -28,7 +28,7 @@ public final class SignInRecipes {
                 directory.resolve("carrel.yaml"), "sign-in:\n  providers:\n" + changes.apply(recipe.group()));
         return switch (Features.ALL.configuration(Optional.of(file)).load()) {
             case Configuration.Loaded.Usable usable ->
-                usable.settings().providers().getFirst();
+                usable.settings().signIn().providers().getFirst();
             case Configuration.Loaded.Unusable(var report) -> throw new AssertionError(report.pretty());
         };
     }

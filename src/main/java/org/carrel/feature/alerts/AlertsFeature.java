@@ -34,8 +34,8 @@ public final class AlertsFeature implements Feature {
                 .webhook()
                 .ifPresent(address -> channels.add(
                         new Webhook(address, settings.of(NotifySettings.SECTION).format())));
-        if (settings.mail().isEmpty()) return channels;
-        Mailer mailer = Mailer.create(settings.mail().get());
+        if (settings.operations().mail().isEmpty()) return channels;
+        Mailer mailer = Mailer.create(settings.operations().mail().get());
         // Use one channel per recipient, so that an invalid address does not block the others.
         for (MailAddress to : settings.of(NotifySettings.SECTION).mail())
             channels.add(notification -> mailer.send(new Mail(to, notification.subject(), notification.text())));

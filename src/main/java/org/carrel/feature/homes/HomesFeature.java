@@ -51,7 +51,6 @@ import org.carrel.server.AppServices;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
-import org.carrel.server.Launchers;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.StateDirectory;
@@ -84,12 +83,12 @@ public final class HomesFeature implements Feature {
         HomeRegistry registry = new HomeRegistry(node.settings.node().name(), node.store, node.users.registry);
         LegacyHomes legacyHomes = new LegacyHomes(registry, node.users.registry);
         node.legacy.add(legacyHomes);
-        if (node.settings.sharedHomes().isPresent()) {
+        if (node.settings.storage().sharedHomes().isPresent()) {
             node.extensions.provide(HomeLocator.class, () -> HomeLocations.EMPTY);
             return running -> startShared(node, running);
         }
         boolean isCopiedDisk = node.identity.flatMap(NodeIdentity::copiedFrom).isPresent();
-        registry.followRenames(Launchers.homeDirectory(node.settings), isCopiedDisk);
+        registry.followRenames(StateDirectory.HOME.in(node.settings), isCopiedDisk);
         LocalHomes homes = new LocalHomes(registry, key -> homeOwner(node.apps, key));
         homes.setStarting(true);
         node.extensions.provide(Homes.class, homes);
@@ -144,7 +143,7 @@ public final class HomesFeature implements Feature {
         StoredCopies copies = node.apps.processLauncher.copies();
         ReplicaFiles files = node.apps.processLauncher.replicas().orElseThrow();
         LocalReplicaService replicas = node.closer.add(new LocalReplicaService(
-                homes, id, copies, files, Launchers.homeDirectory(node.settings), limits, cluster.views, node.time));
+                homes, id, copies, files, StateDirectory.HOME.in(node.settings), limits, cluster.views, node.time));
         Replicator replicator = node.closer.add(
                 new Replicator(homes, replicas, copies, files, id, limits, cluster.views, cluster.nodes, node.time));
         HomeReconciler caretaker = openCaretaker(node, cluster.views, Optional.of(homes), Optional.of(replicator));

@@ -29,7 +29,7 @@ public final class ReplicaSettings {
 
                 @Override
                 protected List<String> warnings(Settings settings, SettingsCheck.MachineChecks checks) {
-                    if (settings.sharedHomes().isPresent()
+                    if (settings.storage().sharedHomes().isPresent()
                             || settings.of(this).isEmpty()
                             || !Files.exists(settings.cluster().key())) return List.of();
                     return checks.replicationProblem().stream()

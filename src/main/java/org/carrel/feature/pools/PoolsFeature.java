@@ -33,10 +33,10 @@ import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
-import org.carrel.server.Launchers;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.ServiceAccount;
+import org.carrel.server.StateDirectory;
 import org.carrel.server.WebServices;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.Machines;
@@ -90,7 +90,7 @@ public final class PoolsFeature implements Feature {
         List<PoolSettings> managed = LocalPools.managed(
                 node.settings.of(PoolSettings.SECTION), node.clusterKey, running.cluster()::isGateway);
         if (!managed.isEmpty()) {
-            Path directory = Launchers.nodeDirectory(node.settings);
+            Path directory = StateDirectory.NODE.in(node.settings);
             OrderKey key = LocalPools.orderKey(node.clusterKey, directory);
             // This comes before the pools open, so that a pool that an earlier version drained rents nothing.
             running.cluster()

@@ -32,10 +32,10 @@ import org.carrel.feature.publishing.web.PublishedPages;
 import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
-import org.carrel.server.Launchers;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.SessionServices;
+import org.carrel.server.StateDirectory;
 import org.carrel.server.WebServices;
 import org.carrel.session.access.PathModeRule;
 import org.carrel.session.agent.Agent;
@@ -62,15 +62,17 @@ final class PublishingStartup implements Feature.Startup {
         settings = node.settings;
         time = node.time;
         PublishingRules rules = settings.of(PublishingReader.SECTION);
-        Path kept = Launchers.publishingDirectory(settings);
-        Path unpacked = Launchers.publishedDirectory(settings);
+        Path kept = StateDirectory.PUBLISHING.in(settings);
+        Path unpacked = StateDirectory.PUBLISHED.in(settings);
         this.store = store;
         archives = new ArchiveStore(
-                kept.resolve(ARCHIVES), rules.sizeBytes(), 2 * settings.limits().diskReserveBytes());
+                kept.resolve(ARCHIVES),
+                rules.sizeBytes(),
+                2 * settings.http().limits().diskReserveBytes());
         toolchain = LocalToolchain.open(
                 node.apps.processLauncher,
-                Launchers.agentDirectory(settings).resolve("builds"),
-                settings.runDirectory(),
+                StateDirectory.AGENT.in(settings).resolve("builds"),
+                settings.storage().runDirectory(),
                 unpacked,
                 rules,
                 time);
@@ -156,6 +158,6 @@ final class PublishingStartup implements Feature.Startup {
     }
 
     private boolean isPathMode() {
-        return settings.contentDomain().isEmpty();
+        return settings.http().contentDomain().isEmpty();
     }
 }

@@ -19,7 +19,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.model.SessionPeriods;
-import org.carrel.server.Launchers;
+import org.carrel.server.StateDirectory;
 import org.carrel.server.metrics.Metrics;
 import org.carrel.session.UsedTime;
 import org.carrel.session.agent.Agent;
@@ -55,7 +55,7 @@ public final class UsageLedger implements AutoCloseable {
         Optional<LedgerStore> server = wanted.database().isPresent()
                 ? Optional.of(server(wanted.database().get()))
                 : Optional.empty();
-        LedgerStore file = LedgerStore.file(Launchers.ledgerDirectory(settings));
+        LedgerStore file = LedgerStore.file(StateDirectory.LEDGER.in(settings));
         localLedger = new LocalLedger(file, wanted.keep(), server.isPresent(), time);
         central = server.map(it -> CentralLedger.open(file, it, wanted.keep(), time));
         sessionLedger = SessionLedger.open(
@@ -83,7 +83,7 @@ public final class UsageLedger implements AutoCloseable {
     public static void moveCopyAside(Settings settings, NodeIdentity identity) throws IOException {
         if (identity.copiedFrom().isEmpty()) return;
         NodeId other = identity.copiedFrom().get();
-        Path ledger = Launchers.ledgerDirectory(settings);
+        Path ledger = StateDirectory.LEDGER.in(settings);
         Path aside = ledger.resolve("ledger.of-" + other);
         if (LedgerStore.moveTo(ledger, aside))
             log.warn(

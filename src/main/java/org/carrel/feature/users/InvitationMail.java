@@ -13,8 +13,8 @@ public final class InvitationMail {
     private InvitationMail() {}
 
     public static Optional<InvitationSender> createSender(Settings settings) throws IOException {
-        if (settings.mail().isEmpty()) return Optional.empty();
-        Mailer mailer = Mailer.create(settings.mail().get());
+        if (settings.operations().mail().isEmpty()) return Optional.empty();
+        Mailer mailer = Mailer.create(settings.operations().mail().get());
         return Optional.of((address, user, link) -> mailer.send(compose(new MailAddress(address), user, link)));
     }
 

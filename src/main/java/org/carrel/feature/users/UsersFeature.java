@@ -52,6 +52,6 @@ public final class UsersFeature implements Feature {
         return node.extensions.all(RightsByName.class).stream().anyMatch(rights -> rights.existFor(name))
                 || node.apps.configured.entries().stream()
                         .anyMatch(entry -> entry.app().audience().lists(name))
-                || node.settings.accounts().accountOf(name).isPresent();
+                || node.settings.sessions().accounts().accountOf(name).isPresent();
     }
 }

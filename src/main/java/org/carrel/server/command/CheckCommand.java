@@ -32,6 +32,7 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
+import org.carrel.server.StateDirectory;
 import org.carrel.server.health.UsersFileMismatchAlerts;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
@@ -83,7 +84,7 @@ public final class CheckCommand implements Callable<Integer> {
                     new UserCheck(settings.get(), SettingsCheck.apps(settings.get(), configuration)), user);
         Optional<String> dockerProblem =
                 settings.flatMap(it -> dockerProblem(it.node().docker().socket()));
-        Optional<Path> running = settings.map(Launchers::localSocket).filter(Files::isWritable);
+        Optional<Path> running = settings.map(StateDirectory::localSocket).filter(Files::isWritable);
         FileAccessProbe reader = Launchers.reader();
         Optional<String> unlimited = ProcessLauncher.memoryLimitProblem();
         SettingsCheck.Outcome outcome = SettingsCheck.run(configuration, new SettingsCheck.MachineChecks() {

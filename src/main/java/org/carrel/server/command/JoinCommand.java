@@ -20,8 +20,8 @@ import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
 import org.carrel.server.FeatureSet;
-import org.carrel.server.Launchers;
 import org.carrel.server.Privileges;
+import org.carrel.server.StateDirectory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -80,7 +80,7 @@ public final class JoinCommand implements Callable<Integer> {
             throw new IOException("this machine already has a cluster key in " + key
                     + "; to join another cluster, stop Carrel and move that directory elsewhere");
         JoinToken joinToken = parseToken();
-        Path node = Launchers.nodeDirectory(settings);
+        Path node = StateDirectory.NODE.in(settings);
         chownToRoot(node);
         JoiningNode newcomer = new JoiningNode(joinToken, node, InstantSource.system());
         ClusterName cluster = JoinClient.join(newcomer, key);

@@ -114,16 +114,17 @@ public final class UpCommand implements Callable<Integer> {
             }
             case Loaded.Usable(var settings, var settingsReport) -> {
                 if (!settingsReport.findings().isEmpty()) System.err.print(settingsReport.pretty());
-                Logging.use(settings.log() == LogFormat.JSON ? Logging.Format.JSON : Logging.Format.PLAIN);
+                Logging.use(settings.operations().log() == LogFormat.JSON ? Logging.Format.JSON : Logging.Format.PLAIN);
                 TakeOver takeOver = takeOverOptions.request(settings);
                 StartupChecks.run(
                         settings,
                         new StartupChecks.OptionHints(
                                 "`state-directory` in " + configuration.path(), "--listen ADDRESS:PORT"),
                         takeOver.listeners());
-                StartupChecks.checkUsersFile(settings.usersFile());
-                ServerProcess.Lifecycle lifecycle =
-                        endSessions ? ServerProcess.endingSessions(settings.drain()) : ServerProcess.KEEPING_SESSIONS;
+                StartupChecks.checkUsersFile(settings.signIn().usersFile());
+                ServerProcess.Lifecycle lifecycle = endSessions
+                        ? ServerProcess.endingSessions(settings.operations().drain())
+                        : ServerProcess.KEEPING_SESSIONS;
                 yield new ServerProcess(features, ahead, settings, configuration, kinds, lifecycle)
                         .run(takeOverOptions.describeProcess(), takeOver, warmUp);
             }

@@ -26,6 +26,7 @@ import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.Launchers;
+import org.carrel.server.StateDirectory;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MachineAccountInfo;
@@ -52,8 +53,9 @@ final class UserCheck {
     /// @param enteredName the user name as it would be entered at sign-in
     Finding find(String enteredName) throws IOException, InterruptedException {
         Optional<UserId> name = new Credentials(enteredName, "").user();
-        Optional<Account> fileAccount =
-                name.map(UsersFile.linesOf(settings.usersFile()).entries()::get).map(UsersFileContent.Entry::account);
+        Optional<Account> fileAccount = name.map(
+                        UsersFile.linesOf(settings.signIn().usersFile()).entries()::get)
+                .map(UsersFileContent.Entry::account);
         if (fileAccount.isPresent())
             return known(fileAccount.get().user()
                     + " is in the users file, which takes precedence over identity providers\n"
@@ -64,7 +66,7 @@ final class UserCheck {
                 .filter(it -> name.equals(Optional.of(it.user())))
                 .findFirst();
         if (named.isPresent() && named.get().subject().isEmpty()) return known(describeRegisteredUser(named.get()));
-        for (ProviderSettings provider : settings.providers())
+        for (ProviderSettings provider : settings.signIn().providers())
             try (ProviderChecks checks = ProviderChecks.open(settings, provider)) {
                 for (ProviderCheck check : checks.all()) {
                     switch (check.lookUpUser(enteredName)) {
@@ -88,12 +90,12 @@ final class UserCheck {
     /// Reads the user registry without modifying it, which is safe while Carrel is running.
     /// @param text receives an error line if the caller has no permission to read the registry
     private List<RegisteredUser> readRegistry(StringBuilder text) throws IOException {
-        Path directory = Launchers.authDirectory(settings);
+        Path directory = StateDirectory.AUTH.in(settings);
         if (!Files.notExists(directory) && !Files.isReadable(directory)) {
             text.append("could not read the user registry in " + directory + "; run this command as root\n");
             return List.of();
         }
-        return StoredUsers.read(settings.stateDirectory(), Launchers.storeDirectory(settings));
+        return StoredUsers.read(settings.stateDirectory(), StateDirectory.STORE.in(settings));
     }
 
     private String describeRegisteredUser(RegisteredUser user) throws InterruptedException {
@@ -151,7 +153,7 @@ final class UserCheck {
                 .filter(app -> account.principal().isAdmin() || app.audience().includes(account.principal()))
                 .map(app -> app.id().value())
                 .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> rules = settings.groups().rules().entrySet().stream()
+        Set<String> rules = settings.catalog().groups().rules().entrySet().stream()
                 .filter(rule -> groups.contains(rule.getKey()))
                 .map(rule -> rule.getKey() + " (" + SettingsCheck.formatRule(rule.getValue()) + ")")
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -165,7 +167,7 @@ final class UserCheck {
     /// Describes the user's Linux accounts on the other nodes. Querying those nodes requires a running Carrel on
     /// this machine.
     private String describeRemoteAccounts(UserId user) {
-        Path socket = Launchers.localSocket(settings);
+        Path socket = StateDirectory.localSocket(settings);
         if (!Files.isWritable(socket)) return "";
         try {
             return ApiClient.anonymous(new ServerAddress.Local(socket))

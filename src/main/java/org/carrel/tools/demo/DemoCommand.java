@@ -284,7 +284,7 @@ public final class DemoCommand implements Callable<Integer> {
     public static Settings withRunnableApps(Settings defaults, KindRegistry kinds) throws IOException {
         List<String> hello =
                 CarrelInstallation.helloCommand(defaults.stateDirectory().resolve("program"));
-        List<App> apps = defaults.apps().stream()
+        List<App> apps = defaults.catalog().apps().stream()
                 .map(app -> app.command().contains("{carrel}") ? withProgram(app, hello) : app)
                 .filter(app -> kinds.findProblem(app).isEmpty())
                 .toList();
@@ -305,7 +305,7 @@ public final class DemoCommand implements Callable<Integer> {
         List<String> lines = demo.accounts().stream()
                 .map(account -> UsersFileContent.line(account.user(), hash, account.groups()))
                 .toList();
-        Path file = demo.settings().usersFile();
+        Path file = demo.settings().signIn().usersFile();
         Files.createDirectories(file.getParent());
         Files.deleteIfExists(file);
         Files.createFile(file, FileModes.of("rw-r-----"));
@@ -356,7 +356,7 @@ public final class DemoCommand implements Callable<Integer> {
         @Override
         public void opening() throws IOException, InterruptedException {
             if (!me.isFirst()) return;
-            if (!hotRestart || !Files.exists(demo.settings().usersFile())) writeUsers(demo, hash.result());
+            if (!hotRestart || !Files.exists(demo.settings().signIn().usersFile())) writeUsers(demo, hash.result());
             Path key = demo.settings().cluster().key();
             if (me.nodeCount() > 1 && !Files.exists(key))
                 ClusterKey.create(key, new ClusterName("demo"), Instant.now());
@@ -387,7 +387,7 @@ public final class DemoCommand implements Callable<Integer> {
                         + server.portalAddress() + "cluster");
             if (demo.rserve().isPresent()) rserve.summaryLines(me.nodeCount()).forEach(line -> lines.add("  " + line));
             lines.add("  Add an app     copy a directory that contains an app.R into "
-                    + demo.settings().appsDirectory());
+                    + demo.settings().storage().appsDirectory());
             lines.add("");
             lines.add("  Carrel is at   " + server.portalAddress());
             lines.add("  Sign in as     "

@@ -80,7 +80,7 @@ public record DemoSettings(Settings settings, String password) {
     /// @param port the port of the front, from 1 to 65535
     public DemoSettings withRserve(DemoNode node, int port) {
         Optional<FrontRules> front = node.isFirst() ? Optional.of(FrontRules.at(port)) : Optional.empty();
-        List<App> apps = new ArrayList<>(settings.apps());
+        List<App> apps = new ArrayList<>(settings.catalog().apps());
         apps.add(app(
                         RSERVE,
                         "rserve",
@@ -102,7 +102,7 @@ public record DemoSettings(Settings settings, String password) {
 
     /// Returns the app that `withRserve` added, if any.
     public Optional<App> rserve() {
-        return settings.apps().stream()
+        return settings.catalog().apps().stream()
                 .filter(app -> app.id().value().equals(RSERVE))
                 .findFirst();
     }
@@ -176,7 +176,7 @@ public record DemoSettings(Settings settings, String password) {
     /// Copies the apps that ship with Carrel to the demo's apps directory. Apps that the user added are kept.
     /// @param shipped the `demo/apps` directory of the checkout
     public void copyApps(Path shipped) throws IOException {
-        Path target = settings.appsDirectory();
+        Path target = settings.storage().appsDirectory();
         Files.createDirectories(target);
         makeReadable(target);
         if (!Files.isDirectory(shipped)) return;

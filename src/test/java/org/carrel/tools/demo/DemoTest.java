@@ -41,8 +41,10 @@ class DemoTest {
                         DemoNode.STANDALONE, 8080, Optional.empty(), defaultPaths, SettingsFixture.MACHINE, true)
                 .settings();
         assertThat(settings.stateDirectory()).isEqualTo(Path.of("/home/ada/.local/state/carrel/demo/n1"));
-        assertThat(settings.listen()).allMatch(Settings.Listen::isLoopback);
-        assertThat(settings.apps()).extracting(app -> app.id().value()).containsExactly("notebook", "hello");
+        assertThat(settings.http().listen()).allMatch(Settings.Listen::isLoopback);
+        assertThat(settings.catalog().apps())
+                .extracting(app -> app.id().value())
+                .containsExactly("notebook", "hello");
         assertThat(DefaultPaths.of(Map.of("XDG_STATE_HOME", "/s"), "/root", true)
                         .demo("n1")
                         .state())
@@ -77,6 +79,7 @@ class DemoTest {
                                 SettingsFixture.MACHINE,
                                 false)
                         .settings()
+                        .catalog()
                         .apps())
                 .extracting(app -> app.id().value())
                 .containsExactly("hello");
@@ -120,7 +123,7 @@ class DemoTest {
         DemoSettings demo = DemoSettings.of(
                         DemoNode.STANDALONE, 8080, Optional.empty(), own, SettingsFixture.MACHINE, false)
                 .withFeatures(Features.ALL.schema(), DemoNode.STANDALONE);
-        Path apps = demo.settings().appsDirectory();
+        Path apps = demo.settings().storage().appsDirectory();
         new SettingsFixture(directory)
                 .file(apps.resolve("mine/app.R"), "mine")
                 .file(apps.resolve("counter/app.R"), "older");

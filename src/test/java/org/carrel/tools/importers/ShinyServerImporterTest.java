@@ -247,6 +247,7 @@ class ShinyServerImporterTest {
         List<App> apps = new SettingsFixture(directory)
                 .file(importResult.settings())
                 .settings()
+                .catalog()
                 .apps();
         assertThat(apps).hasSize(importResult.apps());
         return apps.stream().collect(Collectors.toMap(app -> app.id().value(), app -> app));

@@ -55,8 +55,8 @@ public final class BackupScope {
         // The cluster key must never be sent to another node; see `KeyPart`.
         clusterKey = settings.cluster().key();
         excludedDirectories.add(clusterKey);
-        excludedDirectories.add(settings.runDirectory());
-        settings.sharedHomes().ifPresent(excludedDirectories::add);
+        excludedDirectories.add(settings.storage().runDirectory());
+        settings.storage().sharedHomes().ifPresent(excludedDirectories::add);
         settings.of(BackupSettings.SECTION).ifPresent(backup -> excludedDirectories.add(backup.to()));
     }
 

@@ -14,7 +14,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.service.BackupService.Content;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.launch.storage.HomeFiles;
-import org.carrel.server.Launchers;
+import org.carrel.server.StateDirectory;
 
 /// Provides this node's parts of a backup. `NodeRestore` puts the parts back.
 public final class NodeBackupSource implements NodeBackup.Source {
@@ -47,7 +47,7 @@ public final class NodeBackupSource implements NodeBackup.Source {
                 ProgramVersion.current().number(),
                 settingsFile.toString(),
                 settings.stateDirectory().toString(),
-                settings.sharedHomes().isPresent(),
+                settings.storage().sharedHomes().isPresent(),
                 parts);
     }
 
@@ -82,7 +82,7 @@ public final class NodeBackupSource implements NodeBackup.Source {
 
     /// Reads a snapshot, because the ledger changes during the backup.
     private List<String> writeLedger(OutputStream to) throws IOException {
-        Path copy = Launchers.ledgerDirectory(settings).resolve("backup.db");
+        Path copy = StateDirectory.LEDGER.in(settings).resolve("backup.db");
         Files.deleteIfExists(copy);
         try {
             ledger.copy(copy);

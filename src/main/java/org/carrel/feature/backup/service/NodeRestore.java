@@ -113,7 +113,7 @@ public final class NodeRestore implements AutoCloseable {
             if (homes().hasOutdated()) read(archive, this::restoreOutdatedHome);
             read(archive, this::restoreData);
             // Do this last, so that a restore that is interrupted and repeated chooses the same homes.
-            HomeRegistry.takeOver(Launchers.homeDirectory(restoredSettings()), others);
+            HomeRegistry.takeOver(StateDirectory.HOME.in(restoredSettings()), others);
         }
         return new Result(
                 homes == null ? HomeRestore.Result.NOTHING : homes.result(),
@@ -179,7 +179,7 @@ public final class NodeRestore implements AutoCloseable {
                         trusted::contains)
                 .restore(from);
         settings = load();
-        Path ledger = Launchers.ledgerDirectory(settings);
+        Path ledger = StateDirectory.LEDGER.in(settings);
         if (!hasSessions) LedgerStore.moveTo(ledger, ledger.resolve("ledger" + suffix));
         Path directory = settings.cluster().key();
         if (key.isPresent() && Files.notExists(directory)) {
@@ -217,7 +217,7 @@ public final class NodeRestore implements AutoCloseable {
 
     /// Merges the records, because the ledger may already hold those of running sessions or of another node.
     private void restoreLedger(InputStream from) throws IOException {
-        Path directory = Launchers.ledgerDirectory(restoredSettings());
+        Path directory = StateDirectory.LEDGER.in(restoredSettings());
         Path staging = Files.createDirectories(directory.resolve("restore"));
         Path copy = staging.resolve(PartNames.LEDGER);
         try {

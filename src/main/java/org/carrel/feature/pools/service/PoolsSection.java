@@ -26,7 +26,7 @@ final class PoolsSection extends SettingsSection<List<PoolSettings>> {
     protected List<PoolSettings> read(SectionReader top, Path base, Settings core) {
         List<PoolSettings> pools = PoolReader.read(top, base);
         List<String> names = pools.stream().map(PoolSettings::name).toList();
-        for (MachineApp app : core.machines()) {
+        for (MachineApp app : core.catalog().machines()) {
             if (names.isEmpty() || names.contains(app.pool())) continue;
             SectionReader section =
                     top.sectionOrEmpty("apps").sectionOrEmpty(app.id().value());

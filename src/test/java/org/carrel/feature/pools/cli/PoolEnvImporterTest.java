@@ -80,7 +80,7 @@ class PoolEnvImporterTest {
         assertThat(rstudio.rental().userData())
                 .contains("docker run", "XXXXXXX.dkr.ecr.eu-central-1.amazonaws.com/rstudio");
         assertThat(settings.of(CompatibilitySettings.SECTION).defaultUrl()).contains("http://www.example.org");
-        assertThat(settings.listen().getFirst().port()).isEqualTo(8081);
+        assertThat(settings.http().listen().getFirst().port()).isEqualTo(8081);
     }
 
     @Test
