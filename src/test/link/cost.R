@@ -2,7 +2,7 @@
 # One output value of 200 bytes down, one click up; the page acknowledges every 32nd, as link.js does.
 here <- dirname(sub("^--file=", "", grep("^--file=", commandArgs(), value = TRUE)))
 link <- new.env(parent = baseenv())
-for (file in Sys.glob(file.path(here, "../../main/resources/link/*.R"))) sys.source(file, link)
+for (file in Sys.glob(file.path(here, "../../main/resources/session/kind/link/*.R"))) sys.source(file, link)
 Sys.setenv(CARREL_SOCKET = tempfile())
 
 ROUNDS <- 50000

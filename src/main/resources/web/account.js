@@ -3,7 +3,7 @@ import { facts, list, me as askMe, post, prove, remove } from "./api.js";
 import { proven } from "./confirm.js";
 import { fill, h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
-import { secretField } from "./secret.js";
+import { secretField } from "./passwordfield.js";
 import { ago, at, now, t } from "./words.js";
 
 const { me: told, password, publishes } = facts();

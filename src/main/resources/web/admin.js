@@ -35,7 +35,7 @@ const filter = h("input", {
 });
 main.classList.add("full");
 main.append(
-  h("div.row.between", {}, h("h1", {}, t("admin.title")), h("div.row", {}, h("button.plain", { type: "button", onclick: tellAll }, t("announce.title")), Object.entries({ people: "people.title", courses: "course.title", history: "history.title", audit: "audit.title", usage: "usage.title" }).map(([page, key]) => h("a.button.plain", { href: `/${page}` }, t(key))), poolsLink)),
+  h("div.row.between", {}, h("h1", {}, t("admin.title")), h("div.row", { id: "actions" }, Object.entries({ people: "people.title", courses: "course.title", history: "history.title", audit: "audit.title", usage: "usage.title" }).map(([page, key]) => h("a.button.plain", { href: `/${page}` }, t(key))), poolsLink)),
   summary,
   troubleBox,
   h("section", { "aria-labelledby": "nodes" }, h("h2", { id: "nodes" }, t("admin.nodes")), machinesTable, machinesHint),
@@ -202,13 +202,4 @@ function row(session) {
         h("button.quiet.bad", { type: "button", onclick: () => stop(session, `${title} (${session.owner})`), "aria-label": named("session.stop") }, t("session.stop")),
     ),
   );
-}
-
-/** Its form is fetched when it is to open. */
-async function tellAll() {
-  try {
-    await (await import("./announce.js")).announce();
-  } catch (trouble) {
-    toast(trouble.message, "bad");
-  }
 }

@@ -3,7 +3,7 @@ import { facts, stillIn } from "./api.js";
 import { h } from "./dom.js";
 import { connection, frame, nameTab, toast } from "./frame.js";
 import { follow } from "./stream.js";
-import { appUse, linkField } from "./use.js";
+import { appUse, linkField } from "./appactivity.js";
 import { t } from "./words.js";
 
 const LOOK_EVERY_MS = 20000;

@@ -2,7 +2,7 @@
 import { facts, list } from "./api.js";
 import { h } from "./dom.js";
 import { frame, say } from "./frame.js";
-import { asked, cellOf, dayField, pastTable, userField } from "./past.js";
+import { asked, cellOf, dayField, pastTable, userField } from "./recordtable.js";
 import { said } from "./said.js";
 import { whose } from "./whose.js";
 import { at, has, n, t } from "./words.js";
@@ -35,7 +35,7 @@ const OWN_ENDS = new Map([
   ["stopped by this node: no new session needs this parent", "audit.end.outdated"],
 ]);
 
-/** @type {import("./past.js").Words} */
+/** @type {import("./recordtable.js").Words} */
 const word = (name, values) => t(`audit.${name}`, values);
 const main = frame({ me: facts().me, current: "admin" });
 main.classList.add("audit");

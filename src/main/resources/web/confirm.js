@@ -2,7 +2,7 @@
 import { Trouble, facts, hasProved, prove } from "./api.js";
 import { dialog } from "./dialogs.js";
 import { h } from "./dom.js";
-import { secretField } from "./secret.js";
+import { secretField } from "./passwordfield.js";
 import { t } from "./words.js";
 
 /**

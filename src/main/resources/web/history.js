@@ -2,7 +2,7 @@
 import { facts, list } from "./api.js";
 import { h } from "./dom.js";
 import { frame, showLog } from "./frame.js";
-import { asked, cellOf, dayField, pastTable, userField } from "./past.js";
+import { asked, cellOf, dayField, pastTable, userField } from "./recordtable.js";
 import { said } from "./said.js";
 import { titleOf } from "./session.js";
 import { whose } from "./whose.js";
@@ -13,7 +13,7 @@ import { at, duration, t } from "./words.js";
 const MOST = 200;
 const { me } = facts();
 const main = frame({ me, current: me.admin ? "admin" : "home" });
-/** @type {import("./past.js").Words} */
+/** @type {import("./recordtable.js").Words} */
 const word = (name, values) => t(`history.${name}`, values);
 
 /** @type {Map<string, Record<string, any>>} */

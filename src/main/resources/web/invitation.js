@@ -4,7 +4,7 @@ import { desk } from "./desk.js";
 import { h } from "./dom.js";
 import { frame, nameTab } from "./frame.js";
 import { said } from "./said.js";
-import { secretField } from "./secret.js";
+import { secretField } from "./passwordfield.js";
 import { t } from "./words.js";
 
 const { code, user, typed = "", message = "" } = facts();

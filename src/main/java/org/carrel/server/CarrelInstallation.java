@@ -73,7 +73,7 @@ public final class CarrelInstallation {
                         "org/carrel/tools/hello/Hello.class",
                         "org/carrel/tools/hello/HelloConnection.class",
                         "org/carrel/tools/hello/HelloConnection$ChannelOutput.class",
-                        "hello/index.html"),
+                        "tools/hello/index.html"),
                 copy);
         return List.of(
                 java().toString(),

@@ -45,6 +45,9 @@ class BundlesTest {
     /// The file name suffix of the messages for the pages of published apps.
     private static final String PUBLISH = ".publish";
 
+    /// The file name suffix of the messages for the courses page.
+    private static final String COURSES = ".courses";
+
     /// The file name suffix of the translations of server messages.
     private static final String SERVER = ".said";
 
@@ -57,7 +60,7 @@ class BundlesTest {
                 .filter(name -> !name.equals("languages"))
                 .collect(Collectors.toSet());
         assertThat(read("languages").keySet().stream()
-                        .flatMap(it -> Stream.of(it, it + ADMIN, it + PUBLISH, it + SERVER)))
+                        .flatMap(it -> Stream.of(it, it + ADMIN, it + PUBLISH, it + COURSES, it + SERVER)))
                 .containsExactlyInAnyOrderElementsOf(files);
     }
 
@@ -65,7 +68,8 @@ class BundlesTest {
     @Test
     void every_section_is_in_exactly_one_file() {
         for (String language : read("languages").keySet())
-            assertThat(Stream.of("", ADMIN, PUBLISH, SERVER).flatMap(part -> sections(read(language + part)).stream()))
+            assertThat(Stream.of("", ADMIN, PUBLISH, COURSES, SERVER)
+                            .flatMap(part -> sections(read(language + part)).stream()))
                     .as(language)
                     .doesNotHaveDuplicates();
     }
@@ -78,7 +82,7 @@ class BundlesTest {
             List<String> named =
                     List.of(String.join(" ", findAll(MESSAGE_FILES, html)).split(" "));
             Set<String> lacking = new TreeSet<>();
-            for (String part : List.of(ADMIN, PUBLISH))
+            for (String part : List.of(ADMIN, PUBLISH, COURSES))
                 if (!named.contains(part.substring(1))) lacking.addAll(sections(read("en" + part)));
             Set<String> loaded = new TreeSet<>();
             findAll(SCRIPT, html).forEach(script -> load(script, loaded));
@@ -246,6 +250,7 @@ class BundlesTest {
         Map<String, String> messages = new TreeMap<>(read(language));
         messages.putAll(read(language + ADMIN));
         messages.putAll(read(language + PUBLISH));
+        messages.putAll(read(language + COURSES));
         messages.putAll(read(language + SERVER));
         return messages;
     }

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Verifies that the web files work under the strict Content-Security-Policy, both on the portal and on a session
@@ -18,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class PageFilesTest {
     private static final Pattern REFERENCE = Pattern.compile("(?:href|src)=\"/web/([^\"]+)\"");
     private static final Pattern IMPORT = Pattern.compile("(?:from|import) \"([^\"]+)\"");
+    private static final Pattern FILE_NAME = Pattern.compile("([\\w.-]+\\.(?:js|css))[\"'`]");
     private static final Pattern EXTERNAL_URL = Pattern.compile("(?:https?:)?//[a-z0-9.-]+\\.[a-z]{2,}[^\\s\"']*");
     private static final Pattern SCRIPT = Pattern.compile("<script([^>]*)>(.*?)</script>", Pattern.DOTALL);
 
@@ -48,11 +47,11 @@ class PageFilesTest {
         for (String page : WebFiles.withSuffix(".html"))
             for (MatchResult named :
                     REFERENCE.matcher(WebFiles.read(page)).results().toList())
-                assertThat(WebFiles.ROOT.resolve(named.group(1))).as(page).isRegularFile();
+                assertThat(WebFiles.path(named.group(1))).as(page).isRegularFile();
         for (String script : WebFiles.withSuffix(".js"))
             for (MatchResult named :
                     IMPORT.matcher(WebFiles.read(script)).results().toList())
-                assertThat(WebFiles.ROOT.resolve(script).resolveSibling(named.group(1)))
+                assertThat(WebFiles.path(named.group(1).substring(2)))
                         .as(script)
                         .isRegularFile();
     }
@@ -90,17 +89,27 @@ class PageFilesTest {
             for (MatchResult named :
                     REFERENCE.matcher(WebFiles.read(page)).results().toList()) load(named.group(1), loaded);
             long bytes = 0;
-            for (String file : loaded) bytes += Files.size(WebFiles.ROOT.resolve(file));
+            for (String file : loaded) bytes += Files.size(WebFiles.path(file));
             assertThat(bytes).as(page + ", uncompressed, with " + loaded).isLessThan(76_000);
         }
     }
 
     @Test
     void each_message_file_stays_within_the_size_budget() throws IOException {
-        try (Stream<Path> bundles = Files.list(WebFiles.ROOT.resolve("messages"))) {
-            for (Path bundle : bundles.toList())
-                assertThat(Files.size(bundle)).as(bundle.toString()).isLessThan(32_000);
-        }
+        for (String bundle : WebFiles.withSuffix(".json"))
+            assertThat(Files.size(WebFiles.path(bundle))).as(bundle).isLessThan(32_000);
+    }
+
+    /// A feature's folder can be deleted only if no other file loads its scripts or styles, even on demand.
+    @Test
+    void only_a_feature_itself_refers_to_its_files() {
+        for (String file : WebFiles.withSuffix(""))
+            for (MatchResult named :
+                    FILE_NAME.matcher(WebFiles.read(file, List.of())).results().toList())
+                if (WebFiles.exists(named.group(1)))
+                    assertThat(WebFiles.owner(named.group(1)))
+                            .as("the owner of %s, which %s loads", named.group(1), file)
+                            .isIn(WebFiles.CORE, WebFiles.owner(file));
     }
 
     private static void load(String file, Set<String> loaded) {

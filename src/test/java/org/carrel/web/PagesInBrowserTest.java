@@ -126,6 +126,30 @@ class PagesInBrowserTest {
     }
 
     @Test
+    void the_notices_feature_adds_its_form_to_the_administration_page() {
+        open("/admin");
+        page.getByText("Post an announcement").click();
+        page.locator("#announce-text").fill("Closed on Monday");
+        page.locator("dialog button.primary").click();
+        await(() -> portal.unsafeCalls.stream().anyMatch(it -> it.startsWith("POST /api/v1/notices")));
+    }
+
+    @Test
+    void the_home_and_administration_pages_work_without_courses_pools_and_notices() {
+        portal.deletedFeatures = List.of("courses", "pools", "notices");
+        // Each page loads its data twice: at once, and when its event stream opens.
+        for (String route : List.of("machines", "machines", "pools", "pools"))
+            console.expectFailure(404, portal.url("/api/v1/" + route));
+        open("/");
+        assertThat(page.locator(".app h4").first()).hasText("Old Faithful");
+        open("/admin");
+        await(() -> portal.answered.contains("pools"));
+        assertThat(page.locator("#actions a[href='/audit']")).isVisible();
+        assertThat(page.locator("#actions a[href='/pools']")).isHidden();
+        assertThat(page.getByText("Post an announcement")).hasCount(0);
+    }
+
+    @Test
     void a_keyboard_user_can_sign_in_find_an_app_and_start_it() {
         page.navigate(portal.url("/sign-in"));
         assertThat(page.locator("#user")).isFocused();

@@ -8,8 +8,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,6 +60,8 @@ final class PortalStandIn implements AutoCloseable {
     final List<String> answered = new CopyOnWriteArrayList<>();
     /// Whether several event streams can be multiplexed into one.
     volatile boolean multiplexes = true;
+    /// The features whose files and REST routes respond with 404.
+    volatile List<String> deletedFeatures = List.of();
 
     PortalStandIn(int port) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
@@ -124,11 +124,11 @@ final class PortalStandIn implements AutoCloseable {
             case "/sign-in/uni/callback" -> page(exchange, 403, "signin", samples.rejectedByProvider());
             case "/ended" -> page(exchange, 200, "ended", samples.endedFacts());
             case "/full" -> page(exchange, 200, "notice", samples.full());
-            case "/silent" -> page(exchange, 200, "silent", samples.nodeUnreachable());
+            case "/silent" -> page(exchange, 200, "unreachable", samples.nodeUnreachable());
             case "/silent-with-files" -> {
                 Map<String, Object> facts = new HashMap<>(samples.nodeUnreachable());
                 facts.put("filesOf", "ada");
-                page(exchange, 200, "silent", facts);
+                page(exchange, 200, "unreachable", facts);
             }
             case "/away" -> page(exchange, 200, "notice", samples.homeUnavailable());
             case "/sign-out" -> page(exchange, 200, "signout", samples.signOut());
@@ -150,7 +150,9 @@ final class PortalStandIn implements AutoCloseable {
         String nonce = "c2FtcGxl";
         Map<String, Object> housed = new HashMap<>(facts);
         housed.put("house", branding);
-        String html = WebFiles.read(name + ".html")
+        List<String> scripts =
+                WebFiles.withSuffix(".js").stream().filter(it -> !isDeleted(it)).toList();
+        String html = WebFiles.read(name + ".html", scripts)
                 .replace("{{lang}}", language)
                 .replace("{{nonce}}", nonce)
                 .replace("{{name}}", "Carrel")
@@ -167,6 +169,11 @@ final class PortalStandIn implements AutoCloseable {
             return;
         }
         List<String> parts = List.of(path.split("/"));
+        if (deletedFeatures.contains(path.equals("machines") ? "pools" : parts.getFirst())) {
+            refuse(exchange, 404, "{}");
+            answered.add(parts.getFirst());
+            return;
+        }
         Object found = switch (parts.getFirst()) {
             case "me" -> samples.me();
             case "history" -> new HistoryInfo(samples.past(), List.of());
@@ -272,10 +279,13 @@ final class PortalStandIn implements AutoCloseable {
         }
     }
 
-    private static void file(HttpExchange exchange, String asked) throws IOException {
+    private boolean isDeleted(String file) {
+        return deletedFeatures.contains(WebFiles.owner(file));
+    }
+
+    private void file(HttpExchange exchange, String asked) throws IOException {
         String name = asked.equals("logo") ? "logo.svg" : asked;
-        Path file = WebFiles.ROOT.resolve(name).normalize();
-        if (!file.startsWith(WebFiles.ROOT) || !Files.isRegularFile(file)) {
+        if (!WebFiles.exists(name) || isDeleted(name)) {
             send(exchange, 404, "text/plain", "no such file");
             return;
         }
@@ -286,7 +296,7 @@ final class PortalStandIn implements AutoCloseable {
             case "json" -> "application/json";
             default -> "text/plain; charset=utf-8";
         };
-        send(exchange, 200, type, Files.readString(file));
+        send(exchange, 200, type, WebFiles.read(name));
     }
 
     /// Sends an error response in the same way as `ExpectedRefusals`.

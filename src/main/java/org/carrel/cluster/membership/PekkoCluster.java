@@ -124,7 +124,8 @@ final class PekkoCluster implements AutoCloseable {
     }
 
     private static final class Defaults {
-        static final Config CONFIG = ConfigFactory.parseResources(PekkoCluster.class, "/cluster.conf")
+        static final Config CONFIG = ConfigFactory.parseResources(
+                        PekkoCluster.class, "/cluster/membership/cluster.conf")
                 .withFallback(ConfigFactory.defaultReference(PekkoCluster.class.getClassLoader()));
     }
 

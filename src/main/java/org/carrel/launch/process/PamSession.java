@@ -95,10 +95,10 @@ record PamSession(String service, Account account) {
     }
 
     private static String program() {
-        try (InputStream program = PamSession.class.getResourceAsStream("/pam/session.py")) {
+        try (InputStream program = PamSession.class.getResourceAsStream("/launch/process/pam/session.py")) {
             if (program == null)
                 throw new IllegalStateException(
-                        "the resource /pam/session.py is missing from this Carrel installation");
+                        "the resource /launch/process/pam/session.py is missing from this Carrel installation");
             return new String(program.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -93,7 +93,7 @@ record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gat
     }
 
     private static List<String> command(SessionDirectory session, int maxFiles, int maxBytes) throws IOException {
-        try (InputStream script = WrittenFileCollector.class.getResourceAsStream("/workingcopy/collect.pl")) {
+        try (InputStream script = WrittenFileCollector.class.getResourceAsStream("/launch/process/collect.pl")) {
             if (script == null) throw new IOException("collect.pl is missing from this Carrel installation");
             return List.of(
                     "perl",

@@ -209,7 +209,7 @@ final class SourceFetcher {
     private static final String SCRIPT = script();
 
     private static String script() {
-        try (InputStream file = SourceFetcher.class.getResourceAsStream("/source/fetch")) {
+        try (InputStream file = SourceFetcher.class.getResourceAsStream("/session/agent/fetch")) {
             if (file == null) throw new IOException("resource not found");
             return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException broken) {

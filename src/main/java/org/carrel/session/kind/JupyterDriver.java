@@ -40,8 +40,8 @@ public final class JupyterDriver implements KindDriver {
 
     static final String CONFIGURATION = "jupyter_config.py";
 
-    private static final String HOME_SETUP =
-            String.join("", BundledFiles.read("/jupyter/", List.of("home.py")).values());
+    private static final String HOME_SETUP = String.join(
+            "", BundledFiles.read("/session/kind/jupyter/", List.of("home.py")).values());
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 

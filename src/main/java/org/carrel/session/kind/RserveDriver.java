@@ -39,7 +39,8 @@ public final class RserveDriver implements KindDriver {
     private static final String WORK = "rserve";
     private static final String CONFIGURATION = "Rserv.conf";
     private static final String SHARED_TEMPDIR = "shared-tempdir.R";
-    private static final Map<String, String> SCRIPTS = BundledFiles.read("/rserve/", List.of(SHARED_TEMPDIR));
+    private static final Map<String, String> SCRIPTS =
+            BundledFiles.read("/session/kind/rserve/", List.of(SHARED_TEMPDIR));
     /// The maximum size of a client message, in KiB. This is Rserve's default, and is set explicitly because the
     /// front has the same limit.
     private static final int MAX_MESSAGE_KIB = 262_144;

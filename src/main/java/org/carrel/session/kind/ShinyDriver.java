@@ -44,7 +44,8 @@ public final class ShinyDriver implements KindDriver {
 
     private static final Duration VIEWER_CHECK_TIMEOUT = Duration.ofSeconds(3);
     private static final String DOCUMENT = "document.R";
-    private static final Map<String, String> DOCUMENT_FILES = BundledFiles.read("/document/", List.of(DOCUMENT));
+    private static final Map<String, String> DOCUMENT_FILES =
+            BundledFiles.read("/session/kind/document/", List.of(DOCUMENT));
 
     private final InstalledPrograms installedPrograms;
     private final boolean isolatesUsers;

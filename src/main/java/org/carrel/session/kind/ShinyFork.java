@@ -12,8 +12,9 @@ import org.carrel.domain.app.App;
 final class ShinyFork implements KindDriver.Forking {
     private static final KindDriver.Probe READY = new KindDriver.Probe.Greeting("carrel-fork/1", 14);
 
-    private static final Map<String, String> PARENT = BundledFiles.read("/fork/", List.of("parent.R", "parent.pl"));
-    private static final Map<String, String> CHILD = BundledFiles.read("/fork/", List.of("child.pl"));
+    private static final Map<String, String> PARENT =
+            BundledFiles.read("/session/kind/fork/", List.of("parent.R", "parent.pl"));
+    private static final Map<String, String> CHILD = BundledFiles.read("/session/kind/fork/", List.of("child.pl"));
 
     /// The path for fork requests, relative to the parent's `tmp/` directory, which is its `TMPDIR`.
     private static final String REQUESTS = "requests";

@@ -13,8 +13,8 @@ final class ShinyHosting {
 
     private static final String SCRIPT = "hosting.R";
     private static final String PROFILE = "profile.R";
-    private static final Map<String, String> SCRIPT_FILE = BundledFiles.read("/shiny/", List.of(SCRIPT));
-    private static final Map<String, String> PROFILE_FILE = BundledFiles.read("/publish/", List.of(PROFILE));
+    private static final Map<String, String> SCRIPT_FILE = BundledFiles.read("/session/kind/shiny/", List.of(SCRIPT));
+    private static final Map<String, String> PROFILE_FILE = BundledFiles.read("/session/kind/shiny/", List.of(PROFILE));
 
     private ShinyHosting() {}
 

@@ -51,7 +51,7 @@ final class ShinyLink {
     }
 
     private static String joined(String... names) {
-        Map<String, String> texts = BundledFiles.read("/link/", List.of(names));
+        Map<String, String> texts = BundledFiles.read("/session/kind/link/", List.of(names));
         return Stream.of(names).map(texts::get).collect(Collectors.joining());
     }
 

@@ -14,7 +14,7 @@ import org.carrel.launch.Launcher;
 /// Starts a session in a private, writable copy of its app's directory (docs/adr/0062).
 public final class WorkingCopy {
     private static final Map<String, String> FILES =
-            BundledFiles.read("/workingcopy/", List.of(Launcher.WORKING_COPY_SCRIPT));
+            BundledFiles.read("/session/kind/workingcopy/", List.of(Launcher.WORKING_COPY_SCRIPT));
     /// The absolute path of Perl, because the app's own PATH may not include it.
     private static final String PERL = "/usr/bin/perl";
 

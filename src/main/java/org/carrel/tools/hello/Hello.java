@@ -89,8 +89,8 @@ public final class Hello {
     }
 
     private static byte[] page() throws IOException {
-        try (InputStream in = Hello.class.getResourceAsStream("/hello/index.html")) {
-            if (in == null) throw new IOException("hello/index.html is missing from the Carrel installation");
+        try (InputStream in = Hello.class.getResourceAsStream("/tools/hello/index.html")) {
+            if (in == null) throw new IOException("tools/hello/index.html is missing from the Carrel installation");
             return in.readAllBytes();
         }
     }

@@ -251,7 +251,7 @@ public interface PageFacts {
             implements PageFacts {
         @Override
         public String page() {
-            return "silent";
+            return "unreachable";
         }
     }
 

@@ -2,16 +2,9 @@ package org.carrel.web.page;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.JarURLConnection;
-import java.net.URISyntaxException;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -19,9 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.carrel.base.Digests;
 import org.carrel.base.http.Answer;
@@ -60,12 +50,16 @@ final class StaticFiles {
         Map<String, WebFile> files = new HashMap<>();
         Map<String, String> templates = new HashMap<>();
         try {
-            for (Map.Entry<String, byte[]> read : contents().entrySet()) {
+            Map<String, byte[]> contents = WebResources.read();
+            for (Map.Entry<String, byte[]> read : contents.entrySet()) {
                 String name = read.getKey();
                 byte[] content = read.getValue();
                 String extension = name.substring(name.lastIndexOf('.') + 1);
-                if (extension.equals("html"))
-                    templates.put(name.substring(0, name.length() - 5), new String(content, StandardCharsets.UTF_8));
+                if (extension.equals("html")) {
+                    String page = name.substring(0, name.length() - 5);
+                    String html = new String(content, StandardCharsets.UTF_8);
+                    templates.put(page, WebResources.withFeatureScripts(page, html, contents.keySet()));
+                }
                 Optional<String> type = Optional.ofNullable(TYPES.get(extension));
                 if (type.isPresent()) files.put(name, file(content, extension, type.get()));
             }
@@ -148,39 +142,5 @@ final class StaticFiles {
     private static String etag(byte[] content) {
         byte[] digest = Digests.sha256().digest(content);
         return "\"" + HexFormat.of().formatHex(digest, 0, 8) + "\"";
-    }
-
-    /// Reads all files, keyed by their path relative to `web/`. The JAR is read directly, because a class loader
-    /// would search every JDK module for each file.
-    private static Map<String, byte[]> contents() throws IOException {
-        URL root = StaticFiles.class.getClassLoader().getResource(ROOT);
-        if (root == null)
-            throw new IOException("this build of Carrel has no web files: " + ROOT + " is not on the class path");
-        try {
-            return root.openConnection() instanceof JarURLConnection jar
-                    ? contents(jar.getJarFile())
-                    : contents(Path.of(root.toURI()));
-        } catch (URISyntaxException impossible) {
-            throw new IOException("invalid location of the web files: " + root, impossible);
-        }
-    }
-
-    private static Map<String, byte[]> contents(JarFile jar) throws IOException {
-        Map<String, byte[]> contents = new HashMap<>();
-        for (JarEntry entry : Collections.list(jar.entries()))
-            if (!entry.isDirectory() && entry.getName().startsWith(ROOT))
-                try (InputStream in = jar.getInputStream(entry)) {
-                    contents.put(entry.getName().substring(ROOT.length()), in.readAllBytes());
-                }
-        return contents;
-    }
-
-    private static Map<String, byte[]> contents(Path directory) throws IOException {
-        Map<String, byte[]> contents = new HashMap<>();
-        try (Stream<Path> found = Files.walk(directory)) {
-            for (Path file : found.filter(Files::isRegularFile).toList())
-                contents.put(directory.relativize(file).toString(), Files.readAllBytes(file));
-        }
-        return contents;
     }
 }

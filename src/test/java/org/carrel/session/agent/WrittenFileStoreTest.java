@@ -32,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs shell commands in a working copy and checks how the files that they write are stored.
 class WrittenFileStoreTest {
-    private static final Path SCRIPTS =
-            Path.of("src/main/resources/workingcopy").toAbsolutePath();
+    private static final Path SCRIPTS = Path.of("src/main/resources").toAbsolutePath();
     private static final Instant ENDED = Instant.parse("2026-12-01T10:00:00Z");
     private static final SessionId ID = new SessionId("a".repeat(SessionId.LENGTH));
 
@@ -155,7 +154,7 @@ class WrittenFileStoreTest {
                         "sh",
                         "-ec",
                         script,
-                        SCRIPTS.resolve("copy.pl").toString(),
+                        SCRIPTS.resolve("session/kind/workingcopy/copy.pl").toString(),
                         mode,
                         Integer.toOctalString(parentPermissions))
                 .directory(directory.toFile())
@@ -169,7 +168,7 @@ class WrittenFileStoreTest {
     /// Runs the commands in a working copy, stores the written files and returns the session's log.
     private String run(String name, String mode, String commands) throws Exception {
         Path tmp = Files.createDirectory(directory.resolve(name));
-        Path log = perl(tmp, "copy.pl", mode, "sh", "-ec", commands);
+        Path log = perl(tmp, "session/kind/workingcopy/copy.pl", mode, "sh", "-ec", commands);
         Session session = new Session(
                 ID,
                 new SessionKey(new UserId("ada"), new AppId(name), "one"),
@@ -178,7 +177,8 @@ class WrittenFileStoreTest {
                 new NodeName("n1"),
                 ENDED,
                 new SessionState.Ended(new End.Stopped("ada"), ENDED));
-        store.save(session, ENDED, perl(tmp, "collect.pl", tmp.toString(), "" + maxFiles, "" + maxBytes));
+        store.save(
+                session, ENDED, perl(tmp, "launch/process/collect.pl", tmp.toString(), "" + maxFiles, "" + maxBytes));
         String text = Files.readString(log);
         // JUnit would warn about each link that leaves its temporary directory.
         new ProcessBuilder("sh", "-c", "chmod -R u+w \"$0\"; rm -r \"$0\"", tmp.toString())
@@ -188,7 +188,7 @@ class WrittenFileStoreTest {
     }
 
     private Path perl(Path tmp, String script, String... arguments) throws Exception {
-        Path output = tmp.resolve(script + ".out");
+        Path output = tmp.resolve(Path.of(script).getFileName() + ".out");
         ProcessBuilder builder = new ProcessBuilder(
                         "perl", SCRIPTS.resolve(script).toString())
                 .directory(app.toFile())

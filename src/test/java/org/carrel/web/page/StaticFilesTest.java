@@ -5,13 +5,20 @@ import static org.carrel.web.page.PortalPagesFixture.header;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
 import java.util.zip.GZIPInputStream;
 import org.carrel.base.http.Answer;
 import org.carrel.support.TestRequest;
+import org.carrel.web.WebFiles;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -62,12 +69,43 @@ class StaticFilesTest {
     }
 
     @Test
-    void every_page_has_its_template() throws IOException {
-        try (Stream<Path> all = Files.list(Path.of("src/main/resources/web"))) {
-            assertThat(all.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(".html")))
-                    .isNotEmpty()
-                    .allSatisfy(name -> assertThat(files.template(name.replace(".html", "")))
-                            .isPresent());
+    void every_page_has_its_template() {
+        assertThat(WebFiles.withSuffix(".html"))
+                .isNotEmpty()
+                .allSatisfy(name ->
+                        assertThat(files.template(name.replace(".html", ""))).isPresent());
+    }
+
+    @Test
+    void a_feature_adds_its_script_to_the_page_that_the_script_is_named_after() {
+        assertThat(files.template("admin").orElseThrow())
+                .containsOnlyOnce("/web/admin.notices.js")
+                .containsOnlyOnce("/web/admin.js");
+        assertThat(files.template("home").orElseThrow()).doesNotContain("admin.notices.js");
+        assertThat(files.serve(GET, "admin.notices.js")).isPresent();
+    }
+
+    @Test
+    void reads_only_the_web_folders_of_a_jar_and_prefers_a_features_file(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("carrel.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(file))) {
+            for (String name : List.of(
+                    "feature/",
+                    "feature/a/web/",
+                    "feature/a/web/moved.js",
+                    "feature/a/web/messages/en.a.json",
+                    "feature/a/build/web/job.js",
+                    "org/carrel/web/Page.class",
+                    "web/core.js",
+                    "web/moved.js")) {
+                out.putNextEntry(new JarEntry(name));
+                out.write(name.getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        try (JarFile jar = new JarFile(file.toFile())) {
+            Map<String, byte[]> contents = WebResources.read(jar);
+            assertThat(contents).containsOnlyKeys("core.js", "moved.js", "messages/en.a.json");
+            assertThat(contents.get("moved.js")).asString().isEqualTo("feature/a/web/moved.js");
         }
     }
 }

@@ -7,7 +7,7 @@ import org.carrel.feature.publishing.model.Digest;
 
 /// The command and the inputs of one job in a build.
 /// @param description a description for messages, such as "installing here 1.0.1"
-/// @param script the script in `resources/publish/` that `program` runs with `arguments`
+/// @param script the script in `resources/feature/publishing/build/` that `program` runs with `arguments`
 /// @param packages the archives that form the job's package library
 /// @param bundle the archive whose files the job works on
 /// @param only the single file of the bundle that the job gets, or `.` for all files

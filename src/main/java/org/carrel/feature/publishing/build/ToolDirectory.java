@@ -23,7 +23,7 @@ import org.carrel.feature.publishing.service.ArchiveStore;
 ///
 /// | Path | Content |
 /// |---|---|
-/// | `scripts-<digest>/` | a copy of `resources/publish/`; other Carrel versions' copies are kept for their sessions |
+/// | `scripts-<digest>/` | a copy of the bundled scripts; other Carrel versions' copies are kept for their sessions |
 /// | `<tool>-<version>/` | links to the programs that provide this version on this machine |
 final class ToolDirectory {
     private static final String READABLE = "rwxr-xr-x";
@@ -49,10 +49,15 @@ final class ToolDirectory {
         static final String NAME =
                 "scripts-" + ArchiveStore.digest(TEXTS.toString()).value().substring(0, 16);
 
+        /// The profile belongs to the core, because Shiny apps from the settings use it too.
+        private static String resourceOf(String name) {
+            return (name.equals("profile.R") ? "/session/kind/shiny/" : "/feature/publishing/build/") + name;
+        }
+
         private static SortedMap<String, String> read(List<String> names) {
             SortedMap<String, String> texts = new TreeMap<>();
             for (String name : names)
-                try (InputStream file = ToolDirectory.class.getResourceAsStream("/publish/" + name)) {
+                try (InputStream file = ToolDirectory.class.getResourceAsStream(resourceOf(name))) {
                     if (file == null)
                         throw new IllegalStateException("a resource is missing from this Carrel installation: " + name);
                     texts.put(name, new String(file.readAllBytes(), StandardCharsets.UTF_8));

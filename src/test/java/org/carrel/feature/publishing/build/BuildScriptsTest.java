@@ -120,7 +120,9 @@ class BuildScriptsTest {
                         "TMPDIR",
                         directory.toString(),
                         "CARREL_SCRIPTS",
-                        Path.of("src/main/resources/publish").toAbsolutePath().toString()));
+                        Path.of("src/main/resources/feature/publishing/build")
+                                .toAbsolutePath()
+                                .toString()));
         return new String(shell.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 }

@@ -3,7 +3,7 @@ import { answerOf, facts, headersOf, post, remove, Trouble } from "./api.js";
 import { bundleOf } from "./bundle.js";
 import { h } from "./dom.js";
 import { field, formDialog } from "./form.js";
-import { kindOf } from "./publishedwords.js";
+import { kindOf } from "./publishedlabels.js";
 import { pack } from "./tar.js";
 import { bytes, n, t } from "./words.js";
 

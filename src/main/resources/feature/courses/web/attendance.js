@@ -20,10 +20,10 @@ const COLUMNS = ["owner", "app", "since", "state"];
  */
 export function attendance({ id, plan, begun }, titleOf) {
   const meeting = (/** @type {string} */ from) => h("option", {}, timeSpan(from, Date.parse(from) + plan.minutes * 60000));
-  const week = h("select", { "aria-label": t("course.meeting"), onchange: load }, begun.map(meeting));
+  const week = h("select", { "aria-label": t("courses.meeting"), onchange: load }, begun.map(meeting));
   week.selectedIndex = begun.length - 1;
   const shown = h("div.troubles");
-  const box = dialog(`${t("course.came")}: ${plan.title}`, week, shown, h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.close"))));
+  const box = dialog(`${t("courses.came")}: ${plan.title}`, week, shown, h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.close"))));
   box.classList.add("wide");
   const timer = setInterval(load, LOOK_EVERY_MS);
   box.addEventListener("close", () => clearInterval(timer));
@@ -31,7 +31,7 @@ export function attendance({ id, plan, begun }, titleOf) {
 
   async function load() {
     const chosen = week.selectedIndex;
-    if (now() - Date.parse(begun[chosen]) > REMEMBERED_MS) return fill(shown, h("p", {}, t("course.forgotten")));
+    if (now() - Date.parse(begun[chosen]) > REMEMBERED_MS) return fill(shown, h("p", {}, t("courses.forgotten")));
     const matter = await get(`/courses/${id}/attendance?week=${chosen + 1}`).then(report, (trouble) => h("p", { role: "alert" }, trouble.message));
     if (chosen === week.selectedIndex) fill(shown, matter);
   }
@@ -44,12 +44,12 @@ export function attendance({ id, plan, begun }, titleOf) {
     const failed = sessions.filter((session) => broken.includes(session.id));
     const head = h("thead", {}, h("tr", {}, COLUMNS.map((column) => h("th", { scope: "col" }, t(`admin.column.${column}`)))));
     return [
-      h("p", { role: "status" }, h("strong", {}, t("course.count", { came: heads(sessions), people: plan.people, open: heads(sessions.filter((it) => isLive(it) && !it.silentSince)), failed: heads(failed) }))),
-      names("course.waiting", people(waiting)),
-      names("course.untold", silent),
+      h("p", { role: "status" }, h("strong", {}, t("courses.count", { came: heads(sessions), people: plan.people, open: heads(sessions.filter((it) => isLive(it) && !it.silentSince)), failed: heads(failed) }))),
+      names("courses.waiting", people(waiting)),
+      names("courses.untold", silent),
       failed.map(failure),
       sessions.length > 0 && h("div.table-box", { key: "all", tabindex: "0" }, h("table", {}, head, h("tbody", {}, sessions.map(row)))),
-      absent.length > 0 && h("div", { key: "absent" }, h("strong", {}, t("course.absent", { count: absent.length })), h("ul.absent", {}, people(absent).map((name) => h("li", {}, name)))),
+      absent.length > 0 && h("div", { key: "absent" }, h("strong", {}, t("courses.absent", { count: absent.length })), h("ul.absent", {}, people(absent).map((name) => h("li", {}, name)))),
     ];
   }
 

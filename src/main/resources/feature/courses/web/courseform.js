@@ -20,22 +20,22 @@ export function courseForm({ apps, groups }, course) {
   // a course keeps a group that has lost its members
   const members = new Map([...plan.groups.map((/** @type {string} */ name) => [name, 0]), ...groups.map((group) => [group.name, group.members])]);
   const wrong = h("p", { role: "alert" });
-  const submit = h("button.primary", {}, t("course.save"));
+  const submit = h("button.primary", {}, t("courses.save"));
   const form = h(
     "form",
     { onsubmit: save },
     field("title", { value: plan.title, maxlength: 80, autofocus: true }),
-    h("fieldset", {}, h("legend", {}, t("course.field.apps")), apps.map(({ id, title }) => check("apps", id, title, plan.apps.includes(id)))),
-    members.size > 0 && h("fieldset", { onchange: count }, h("legend", {}, t("course.field.groups")), [...members].map(([name, size]) => check("groups", name, `${name} (${size})`, plan.groups.includes(name)))),
+    h("fieldset", {}, h("legend", {}, t("courses.field.apps")), apps.map(({ id, title }) => check("apps", id, title, plan.apps.includes(id)))),
+    members.size > 0 && h("fieldset", { onchange: count }, h("legend", {}, t("courses.field.groups")), [...members].map(([name, size]) => check("groups", name, `${name} (${size})`, plan.groups.includes(name)))),
     h("div.row", {}, field("people", { type: "number", min: 1, max: 1000, value: plan.people }), field("weeks", { type: "number", min: 1, max: 53, value: plan.weeks })),
     h("div.row", {}, field("day", { type: "date", value: day }), field("from", { type: "time", value: from }), field("until", { type: "time", value: clock(minutes(from) + plan.minutes) })),
-    h("p.hint", {}, t("course.zone", plan)),
+    h("p.hint", {}, t("courses.zone", plan)),
     plan.reserve < 100 && field("reserve", { type: "number", min: 50, max: 100, value: plan.reserve }),
-    h("div", { hidden: !apps.some((app) => app.warms) }, check("warm", "yes", t("course.field.warm"), plan.warm), h("p.hint", {}, t("course.warm-hint"))),
+    h("div", { hidden: !apps.some((app) => app.warms) }, check("warm", "yes", t("courses.field.warm"), plan.warm), h("p.hint", {}, t("courses.warm-hint"))),
     wrong,
     h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.cancel")), submit),
   );
-  const box = dialog(course ? plan.title : t("course.add"), form);
+  const box = dialog(course ? plan.title : t("courses.add"), form);
   return new Promise((settle) => box.addEventListener("close", settle));
 
   function count() {
@@ -47,7 +47,7 @@ export function courseForm({ apps, groups }, course) {
   async function save(event) {
     event.preventDefault();
     const planned = { ...read(new FormData(form)), zone: plan.zone };
-    wrong.textContent = planned.apps.length === 0 ? t("course.no-app") : planned.minutes === 0 || planned.minutes > DAY_MINUTES / 2 ? t("course.too-long") : "";
+    wrong.textContent = planned.apps.length === 0 ? t("courses.no-app") : planned.minutes === 0 || planned.minutes > DAY_MINUTES / 2 ? t("courses.too-long") : "";
     if (wrong.textContent) return;
     submit.disabled = true;
     try {
@@ -98,7 +98,7 @@ function clock(sinceMidnight) {
  */
 function field(name, attributes) {
   const id = `course-${name}`;
-  return h("div.field", {}, h("label", { for: id }, t(`course.field.${name}`)), h("input", { id, name, required: true, ...attributes }));
+  return h("div.field", {}, h("label", { for: id }, t(`courses.field.${name}`)), h("input", { id, name, required: true, ...attributes }));
 }
 
 /**

@@ -18,7 +18,7 @@ nameTab(t("course.title"));
 /** @type {{ apps: Info[], groups: Info[] }} */
 let options = { apps: [], groups: [] };
 let asked = 0;
-const add = h("button.primary", { type: "button", hidden: true, onclick: () => edit() }, t("course.add"));
+const add = h("button.primary", { type: "button", hidden: true, onclick: () => edit() }, t("courses.add"));
 const shown = h("div");
 main.append(h("div.row.between", {}, h("h1", {}, t("course.title")), add), shown);
 
@@ -42,14 +42,14 @@ async function load() {
   if (turn !== asked) return;
   online(true);
   add.hidden = options.apps.length === 0;
-  fill(shown, courses.map(card), courses.length === 0 && h("p.empty.course", {}, t(add.hidden ? "course.no-apps" : "course.none")));
+  fill(shown, courses.map(card), courses.length === 0 && h("p.empty.course", {}, t(add.hidden ? "courses.no-apps" : "courses.none")));
 }
 
 /** @param {Info} course */
 function card(course) {
   const { id, plan, next, begun, ofSettings } = course;
   const action = (/** @type {string} */ key, /** @type {() => unknown} */ onclick) => h("button.quiet", { key, type: "button", "aria-label": `${t(key)}: ${plan.title}`, onclick }, t(key));
-  const about = [next ? timeSpan(next.from, next.until) : t("course.over"), plan.apps.map(titleOf).join(", "), plan.groups.join(", "), plan.weeks > 1 && t("course.weekly", plan)];
+  const about = [next ? timeSpan(next.from, next.until) : t("courses.over"), plan.apps.map(titleOf).join(", "), plan.groups.join(", "), plan.weeks > 1 && t("courses.weekly", plan)];
   return h(
     `article.sheet.course${next?.places < plan.people || next?.findings.some((/** @type {Info} */ { kind }) => kind === "failing") ? ".short" : ""}`,
     { key: id },
@@ -59,8 +59,8 @@ function card(course) {
     h(
       "div.row",
       { key: "acts" },
-      begun.length > 0 && action("course.came", () => act(async () => (await import("./attendance.js")).attendance(course, titleOf))),
-      ofSettings ? h("p.hint", {}, t("course.of-settings")) : [action("course.change", () => edit(course)), action("course.delete", () => drop(course))],
+      begun.length > 0 && action("courses.came", () => act(async () => (await import("./attendance.js")).attendance(course, titleOf))),
+      ofSettings ? h("p.hint", {}, t("courses.of-settings")) : [action("courses.change", () => edit(course)), action("courses.delete", () => drop(course))],
     ),
   );
 }
@@ -72,24 +72,24 @@ function forecast(course) {
   const sums = { people: plan.people, places: next.places };
   const isNear = Date.parse(next.from) - now() < LEAD_MS;
   return [
-    h("p.summary", { key: "summary", role: "status" }, missing ? n("course.missing", missing, sums) : t("course.enough", sums)),
+    h("p.summary", { key: "summary", role: "status" }, missing ? n("courses.missing", missing, sums) : t("courses.enough", sums)),
     h("meter", { max: plan.people, low: plan.people, optimum: plan.people, value: next.places, "aria-hidden": "true" }),
     h(
       "ul.troubles",
       { hidden: !missing && next.findings.length === 0 },
-      next.enough && h("li.row.between", {}, t("course.less", { percent: next.enough }), h("button.primary", { type: "button", onclick: () => reserveLess(course) }, t("course.reserve-less"))),
+      next.enough && h("li.row.between", {}, t("courses.less", { percent: next.enough }), h("button.primary", { type: "button", onclick: () => reserveLess(course) }, t("courses.reserve-less"))),
       next.findings.map(finding),
-      next.lackingBytes > 0 && h("li", {}, n("course.machine", Math.ceil(next.lackingMillis / 1000), { memory: bytes(next.lackingBytes) })),
+      next.lackingBytes > 0 && h("li", {}, n("courses.machine", Math.ceil(next.lackingMillis / 1000), { memory: bytes(next.lackingBytes) })),
     ),
-    plan.reserve < 100 && h("p.soft", {}, t("course.reserved", { percent: plan.reserve })),
-    h("p.soft", {}, !plan.warm || !appsOf(plan).some((app) => app.warms) ? t("course.cold") : isNear ? n("course.ready", next.ready) : t("course.warms")),
+    plan.reserve < 100 && h("p.soft", {}, t("courses.reserved", { percent: plan.reserve })),
+    h("p.soft", {}, !plan.warm || !appsOf(plan).some((app) => app.warms) ? t("courses.cold") : isNear ? n("courses.ready", next.ready) : t("courses.warms")),
   ];
 }
 
 /** @param {Info} found */
 function finding(found) {
   const undrain = () => act(() => post(`/nodes/${found.name}/undrain`));
-  return h("li.row.between", {}, t(`course.finding.${found.kind}`, found), me.admin && found.kind === "drained" && h("button.plain", { type: "button", onclick: undrain }, t("course.undrain", found)));
+  return h("li.row.between", {}, t(`courses.finding.${found.kind}`, found), me.admin && found.kind === "drained" && h("button.plain", { type: "button", onclick: undrain }, t("courses.undrain", found)));
 }
 
 /** @param {Info} plan */
@@ -105,10 +105,10 @@ function titleOf(app) {
 /** @param {Info} course */
 async function reserveLess({ id, plan, next }) {
   const sizes = appsOf(plan).flatMap(({ title, memoryBytes, usedBytes }) => [
-    t("course.size", { title, less: bytes((memoryBytes * next.enough) / 100), memory: bytes(memoryBytes) }),
-    usedBytes ? t("course.used", { used: bytes(usedBytes) }) : t("course.unused"),
+    t("courses.size", { title, less: bytes((memoryBytes * next.enough) / 100), memory: bytes(memoryBytes) }),
+    usedBytes ? t("courses.used", { used: bytes(usedBytes) }) : t("courses.unused"),
   ]);
-  if (await confirm(t("course.less-title"), [...sizes, t("course.risk")].join(" "), t("course.reserve-less"))) await act(() => post(`/courses/${id}`, { ...plan, reserve: next.enough }));
+  if (await confirm(t("courses.less-title"), [...sizes, t("courses.risk")].join(" "), t("courses.reserve-less"))) await act(() => post(`/courses/${id}`, { ...plan, reserve: next.enough }));
 }
 
 /** @param {Info} [course] */
@@ -118,5 +118,5 @@ function edit(course) {
 
 /** @param {Info} course */
 async function drop({ id, plan }) {
-  if (await confirm(t("course.delete-title", plan), t("course.delete-what"), t("course.delete"))) await act(() => remove(`/courses/${id}`));
+  if (await confirm(t("courses.delete-title", plan), t("courses.delete-what"), t("courses.delete"))) await act(() => remove(`/courses/${id}`));
 }

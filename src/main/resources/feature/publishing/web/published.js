@@ -2,7 +2,7 @@
 import { facts, list } from "./api.js";
 import { fill, h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
-import { audienceOf } from "./publishedwords.js";
+import { audienceOf } from "./publishedlabels.js";
 import { ago, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Summary as the API shows it */

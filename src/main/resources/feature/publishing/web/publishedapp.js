@@ -3,9 +3,9 @@ import { facts, get, post, remove, Trouble } from "./api.js";
 import { buildLog } from "./buildlog.js";
 import { fill, h } from "./dom.js";
 import { confirm, connection, frame, nameTab, toast } from "./frame.js";
-import { audienceOf } from "./publishedwords.js";
+import { audienceOf } from "./publishedlabels.js";
 import { isSilent, previewOf } from "./session.js";
-import { appUse, linkField } from "./use.js";
+import { appUse, linkField } from "./appactivity.js";
 import { buildsOf, versionTable } from "./versions.js";
 import { n, t } from "./words.js";
 

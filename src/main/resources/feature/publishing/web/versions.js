@@ -1,6 +1,6 @@
 // The versions of a published app, and what can be done with each.
 import { h } from "./dom.js";
-import { kindOf } from "./publishedwords.js";
+import { kindOf } from "./publishedlabels.js";
 import { at, bytes, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Info as the API shows it */

@@ -1,0 +1,86 @@
+package org.carrel.web.page;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.JarURLConnection;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+
+/// Finds the web files of the core, in `web/`, and of the features, in `feature/NAME/web/`. All of them are served
+/// from the single directory `/web/`, so their names must be unique.
+public final class WebResources {
+    private static final String CORE = StaticFiles.ROOT;
+    private static final String FEATURES = "feature/";
+
+    private WebResources() {}
+
+    /// Reads all files, keyed by their name below `/web/`. The JAR is read directly, because a class loader would
+    /// search every JDK module for each file.
+    static Map<String, byte[]> read() throws IOException {
+        URL core = WebResources.class.getClassLoader().getResource(CORE);
+        if (core == null)
+            throw new IOException("this build of Carrel has no web files: " + CORE + " is not on the class path");
+        try {
+            return core.openConnection() instanceof JarURLConnection jar
+                    ? read(jar.getJarFile())
+                    : read(Path.of(core.toURI()));
+        } catch (URISyntaxException impossible) {
+            throw new IOException("invalid location of the web files: " + core, impossible);
+        }
+    }
+
+    /// Adds every script named `PAGE.FEATURE.js` to the page. This lets a feature extend a page of the core.
+    /// @param names the names of all web files
+    public static String withFeatureScripts(String page, String html, Collection<String> names) {
+        String prefix = page + ".";
+        StringBuilder scripts = new StringBuilder();
+        for (String name : names)
+            if (name.startsWith(prefix) && name.substring(prefix.length()).endsWith(".js"))
+                scripts.append("<script type=\"module\" src=\"/web/")
+                        .append(name)
+                        .append("\"></script>");
+        return html.replace("</head>", scripts.append("</head>"));
+    }
+
+    static Map<String, byte[]> read(JarFile jar) throws IOException {
+        Map<String, byte[]> contents = new TreeMap<>();
+        for (JarEntry entry : Collections.list(jar.entries())) {
+            String path = entry.getName();
+            int start = path.startsWith(FEATURES) ? path.indexOf('/', FEATURES.length()) + 1 : 0;
+            if (entry.isDirectory() || !path.startsWith(CORE, start)) continue;
+            String name = path.substring(start + CORE.length());
+            // After a file has moved to a feature, an incremental build still contains the outdated copy in the core.
+            if (start == 0 && contents.containsKey(name)) continue;
+            try (InputStream in = jar.getInputStream(entry)) {
+                contents.put(name, in.readAllBytes());
+            }
+        }
+        return contents;
+    }
+
+    private static Map<String, byte[]> read(Path core) throws IOException {
+        Map<String, byte[]> contents = new TreeMap<>();
+        readInto(contents, core);
+        try (Stream<Path> features = Files.list(core.resolveSibling(FEATURES))) {
+            for (Path feature : features.toList()) readInto(contents, feature.resolve(CORE));
+        }
+        return contents;
+    }
+
+    private static void readInto(Map<String, byte[]> contents, Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) return;
+        try (Stream<Path> found = Files.walk(directory)) {
+            for (Path file : found.filter(Files::isRegularFile).toList())
+                contents.put(directory.relativize(file).toString(), Files.readAllBytes(file));
+        }
+    }
+}
