@@ -1,4 +1,4 @@
-// One's own account: another password, and the tokens by which programs act for one.
+// The account page, where users change their password and manage their API tokens.
 import { facts, list, me as askMe, post, prove, remove } from "./api.js";
 import { proven } from "./confirm.js";
 import { fill, h } from "./dom.js";
@@ -11,7 +11,7 @@ const me = told ?? (await askMe());
 const main = frame({ me });
 nameTab(t("account.title"));
 
-// of a command that has made a token and waits until its user says yes: `carrel token --browser`; or of a client that wants to publish
+// Set when `carrel token --browser` or a publishing client is waiting for the user to approve a token.
 const asked = new URLSearchParams(location.search);
 const tokens = h("ul.troubles");
 const made = h("div", { hidden: true });
@@ -49,7 +49,7 @@ function passwordForm() {
     h(
       "form",
       {},
-      // password managers want to know whose it is
+      // Password managers need the user name.
       h("input", { name: "user", "aria-label": t("signin.user"), autocomplete: "username", value: me.user, readonly: true, hidden: true }),
       secretField("old", t("account.old"), "current-password"),
       secretField("new", t("account.new"), "new-password"),
@@ -63,7 +63,7 @@ function passwordForm() {
     try {
       await prove(me.user, typed.get("old"));
       await post("/me/password", { password: typed.get("new") });
-      // the sign-in is a new one, and what proves that a click was meant belongs to it
+      // The user now has a new sign-in, and so a new CSRF token.
       await askMe();
       form.reset();
       toast(t("account.changed"));

@@ -1,4 +1,4 @@
-// The form for a session of an app: what there is to choose, and a name where there is one already.
+// The form for starting a session. It shows the app's options, and asks for a name if the user already has a session.
 import { facts, list } from "./api.js";
 import { choicesOf } from "./choices.js";
 import { dialog } from "./dialogs.js";
@@ -12,7 +12,7 @@ import { percent, t } from "./words.js";
  */
 
 /**
- * The first session of an app that lets its users choose.
+ * Asks for the options of the user's first session of an app.
  * @param {App} app
  */
 export function first(app) {
@@ -21,7 +21,7 @@ export function first(app) {
 }
 
 /**
- * Another session of the same app, under a name of its own.
+ * Asks for the name and options of an additional session.
  * @param {App} app
  */
 export function another(app) {
@@ -45,7 +45,7 @@ export function another(app) {
 /**
  * @param {string} title
  * @param {any[]} parts
- * @param {() => string} address where the session begins
+ * @param {() => string} address the URL that starts the session
  */
 function open(title, parts, address) {
   const form = h(
@@ -68,7 +68,7 @@ function address(app, name, on, choices) {
 }
 
 /**
- * "Übung 3" as an address has it: "Ubung-3".
+ * Converts a name for use in a URL: "Übung 3" becomes "Ubung-3".
  * @param {string} name
  */
 function plain(name) {
@@ -77,7 +77,7 @@ function plain(name) {
 }
 
 /**
- * The machines that have the app, with their load; nothing to choose where there is but one.
+ * Offers the machines that have the app, with their load, if there is more than one.
  * @param {App} app
  * @param {HTMLElement} machine
  * @param {HTMLElement} place
@@ -90,6 +90,6 @@ async function offer(app, machine, place) {
     machine.append(...able.map((/** @type {Machine} */ node) => h("option", { value: node.name }, words(node))));
     place.hidden = false;
   } catch {
-    // it begins wherever there is room
+    // The session then starts on any machine with capacity.
   }
 }

@@ -1,4 +1,4 @@
-// One app of the settings, for whoever manages it.
+// The page on which managers see an app that is defined in the settings.
 import { facts, stillIn } from "./api.js";
 import { h } from "./dom.js";
 import { connection, frame, nameTab, toast } from "./frame.js";
@@ -21,7 +21,7 @@ main.append(
   ...use.parts,
 );
 
-// only what changes oneself is told to who is no administrator
+// Users who are not administrators receive events only for their own sessions.
 follow("/api/v1/events", { open: () => (online(true), load()), lost: () => online(false), refused: stillIn }, me.user);
 load();
 setInterval(() => document.hidden || load(), LOOK_EVERY_MS);

@@ -1,4 +1,4 @@
-// The use of one app, for whoever manages it: who is in it now, what it did in the last month, and the link to hand out.
+// Shows an app's managers its current sessions, its activity in the last month, and its link.
 import { facts, get, list } from "./api.js";
 import { fill, h } from "./dom.js";
 import { failureOf } from "./failures.js";
@@ -7,7 +7,7 @@ import { isLive, isPersons, isSilent, isTrial, previewOf } from "./session.js";
 import { stateChip, whose } from "./whose.js";
 import { ago, at, n, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Session as the API shows one */
+/** @typedef {Record<string, any>} Session a REST resource */
 /** @typedef {(session: Session) => Node | false} Action a button for the row of a running session */
 
 const MOST = 200;
@@ -27,7 +27,7 @@ export function linkField(url) {
 
 /**
  * @param {Action} [action]
- * @return a sentence, the parts below it, and how to bring them up to date
+ * @return a summary, the sections below it, and a function that refreshes them
  */
 export function appUse(action) {
   const summary = h("p.summary", { role: "status" });
@@ -56,7 +56,7 @@ export function appUse(action) {
   /**
    * @param {Session[]} live
    * @param {Session[]} past
-   * @param {boolean} isPart whether there were more than are told
+   * @param {boolean} isPart whether the list is truncated
    */
   function show(live, past, isPart) {
     const open = live.filter(isUse);

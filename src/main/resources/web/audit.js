@@ -1,4 +1,4 @@
-// Who did what, on all machines: for administrators.
+// The audit log of all machines, for administrators.
 import { facts, list } from "./api.js";
 import { h } from "./dom.js";
 import { frame, say } from "./frame.js";
@@ -9,7 +9,7 @@ import { at, has, n, t } from "./words.js";
 
 /** @typedef {{ time: string, node: string, what: string, who?: string, outcome: string, more: Record<string, string> }} Entry */
 
-/** the events, as they are offered */
+/** The event types, grouped as in the filter. */
 const KINDS = {
   access: ["sign-in", "sign-out", "hand-over", "token-made", "token-revoked", "password-changed"],
   users: ["user-added", "user-changed", "user-removed", "user-invited", "quota-grant", "home-move", "home-restore"],
@@ -19,15 +19,15 @@ const KINDS = {
   published: ["published-changed", "published-deployed", "published-deleted"],
   house: ["course", "notice", "settings-read", "backup"],
 };
-/** outcomes that tell no more than the event's name */
+/** These outcomes add nothing to the event's name. */
 const PLAIN = ["ok", "granted", "on"];
-/** outcomes that make an event its opposite */
+/** These outcomes reverse an event's meaning. */
 const UNDONE = ["off", "ended"];
-/** owners of what the program starts unasked */
+/** The owners of sessions that Carrel starts automatically. */
 const ITSELF = /^_(warm|shared|service|app)\./;
-/** parts of it that end sessions; elsewhere such a name is a user's */
+/** The components that stop sessions. In other events, these are user names. */
 const ENDERS = /^(culler$|carrel$|this node:|the end of )/;
-/** ends of sessions that are nobody's, which only this page shows */
+/** The end reasons of sessions without a user. Only this page shows them. */
 const OWN_ENDS = new Map([
   ["stopped by this node: nobody had claimed it, and it was to go", "audit.end.unclaimed"],
   ["stopped by this node: a user needed its room", "audit.end.gave-way"],
@@ -62,7 +62,7 @@ const table = pastTable(main, "/audit", {
 });
 main.append(older);
 
-/** The keyboard goes on where the new rows begin. */
+/** Moves the keyboard focus to the first new row. */
 async function showOlder() {
   const count = table.body.children.length;
   await table.more();
@@ -92,7 +92,7 @@ function row(entry) {
 }
 
 /**
- * Some events stand for their opposite, too. One that a newer machine wrote shows its own word.
+ * Some event types also record the opposite action. An unknown type from a newer node is shown untranslated.
  * @param {Entry} entry
  */
 function eventOf({ what, outcome, more }) {
@@ -115,7 +115,7 @@ function person(owner) {
 /** @param {Entry} entry */
 function outcomeOf({ what, outcome }) {
   if (PLAIN.includes(outcome) || (has(`audit.undone.${what}`) && UNDONE.includes(outcome))) return false;
-  // "full: memory": the word, then why
+  // The format is "outcome: reason", as in "full: memory".
   const [, first = "", why] = /^([^:]*)(?:: (.*))?$/s.exec(outcome) ?? [];
   const own = OWN_ENDS.get(outcome);
   const key = `audit.outcome.${first.replaceAll(" ", "-")}`;
@@ -123,7 +123,7 @@ function outcomeOf({ what, outcome }) {
 }
 
 /**
- * The fields that people read; ids are left to the details.
+ * Summarizes the readable fields. IDs appear only in the details.
  * @param {Entry} entry
  */
 function subjectOf({ who, more }) {
@@ -141,7 +141,7 @@ function valueOf(name, value) {
   if (["owner", "user", "to"].includes(name)) return person(value);
   if (["expires", "until"].includes(name) && Date.parse(value)) return at(value);
   if (name === "state" && has(`people.state.${value}`)) return t(`people.state.${value}`);
-  // a long plan was cut, so it is no JSON any more
+  // A long plan is truncated, and is then not valid JSON.
   if (name === "plan") return /"title":"((?:[^"\\]|\\.)*)"/.exec(value)?.[1].replace(/\\(.)/g, "$1") ?? value;
   return value;
 }

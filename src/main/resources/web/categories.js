@@ -1,8 +1,8 @@
-// The catalogue by category: headings in the order of the settings, and buttons that leave one of them.
+// Groups the catalog by category, in the order of the settings, with a filter button for each category.
 import { fill, h } from "./dom.js";
 import { t } from "./words.js";
 
-/** Apps without a category come last, under no name. @param {any[]} apps */
+/** Apps without a category come last, in an unnamed group. @param {any[]} apps */
 function grouped(apps) {
   const groups = new Map();
   for (const app of apps) if (app.category) groups.set(app.category, []);
@@ -12,9 +12,9 @@ function grouped(apps) {
 }
 
 /**
- * @param {HTMLElement} cards holds the catalogue
- * @param {(app: any, heading: string) => Node} card of an app; `heading`: the element for its title
- * @param {() => void} changed the reader chose another category
+ * @param {HTMLElement} cards the catalog's container
+ * @param {(app: any, heading: string) => Node} card renders an app; `heading` is the element for its title
+ * @param {() => void} changed called when the user selects another category
  */
 export function categories(cards, card, changed) {
   const choice = h("div.row.categories", { role: "group", "aria-label": t("home.categories"), hidden: true });
@@ -33,9 +33,9 @@ export function categories(cards, card, changed) {
   }
 
   return {
-    /** A search looks through all of them. */
+    /** A search covers all categories. */
     all: () => (chosen = undefined),
-    /** @param {any[]} all whatever there is @param {any[]} found what the search leaves */
+    /** @param {any[]} all all apps @param {any[]} found the apps that match the search */
     show(all, found) {
       const groups = grouped(all);
       const named = groups.some(([name]) => name);
@@ -47,7 +47,7 @@ export function categories(cards, card, changed) {
     },
   };
 
-  /** @param {string} name @param {any[]} apps @param {boolean} named others have a name */
+  /** @param {string} name @param {any[]} apps @param {boolean} named whether any other group has a name */
   function section(name, apps, named) {
     const list = h("ul.cards", {}, ...apps.map((app) => card(app, named ? "h4" : "h3")));
     return h("section", { key: `category-${name}` }, named && h("h3.category", {}, name || t("home.other")), list);

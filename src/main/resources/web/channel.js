@@ -1,5 +1,5 @@
-// What stream.js uses of BroadcastChannel, for browsers without it, such as Safari before 15.4: a host's other tabs are
-// told what one of them keeps.
+// A minimal BroadcastChannel for stream.js, for browsers such as Safari before 15.4. It reaches the other tabs through
+// storage events.
 
 export class KeptChannel {
   /** @param {string} name */
@@ -16,7 +16,7 @@ export class KeptChannel {
   /** @param {any} words */
   postMessage(words) {
     this.kept.setItem(this.name, JSON.stringify(words));
-    this.kept.removeItem(this.name); // the same words are news the next time
+    this.kept.removeItem(this.name); // An identical message must trigger another event.
   }
 
   close() {

@@ -1,25 +1,25 @@
-// What an app lets its users choose when a session begins: its size, a version of R, a data set.
+// The options that an app offers for a new session, such as its size, an R version or a data set.
 import { list } from "./api.js";
 import { fill, h } from "./dom.js";
 import { money } from "./numbers.js";
 import { bytes, decimal, duration, n, t } from "./words.js";
 
 /**
- * What the API tells of them (`/api/v1/openapi.json`).
+ * These types are defined in `/api/v1/openapi.json`.
  * @typedef {{ name: string, title: string, room?: boolean, place?: number, expected?: { likelySeconds: number },
  *   obstacle?: string, pricePerHour?: number, cpu: number, memoryBytes: number, gpus: number }} Option
  * @typedef {{ name: string, title: string, options: Option[] }} Choice
  * @typedef {Record<string, any>} App
  */
 
-/** With more, a list that folds is read more easily than buttons. */
+/** With more options, a drop-down list is easier to read than buttons. */
 const BUTTONS_MOST = 6;
 
 document.head.append(h("link", { rel: "stylesheet", href: new URL("choices.css", import.meta.url).href }));
 
 /**
- * The part of a form where these are chosen. It says of each how soon a session would begin now, and what it costs.
- * What was chosen last in this browser is chosen already.
+ * Builds the form fields. Each option shows its expected waiting time and its cost. The last choice made in this
+ * browser is preselected.
  * @param {App} app
  * @return {{ part: HTMLElement, chosen: () => Record<string, string> }}
  */
@@ -45,7 +45,7 @@ export function choicesOf(app) {
     look();
   }
 
-  /** The room for one depends on the others. */
+  /** The capacity for an option depends on the other choices. */
   async function look() {
     const mine = ++asked;
     const words = Object.entries(chosen()).map((pair) => pair.join("="));
@@ -118,7 +118,7 @@ function field(app, choice, chosen, choose) {
 }
 
 /**
- * What is the same for all options of a choice is no reason to take one.
+ * A hint that is the same for all options does not help the user to choose.
  * @param {App} app
  * @param {Choice} choice
  * @param {Option} option

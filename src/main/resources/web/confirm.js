@@ -1,4 +1,4 @@
-// Who changes users or makes tokens says again who they are: a page left open, or another one, must not do it for them.
+// Changing users or creating tokens requires re-authentication, so that an unattended or foreign page cannot do it.
 import { Trouble, facts, hasProved, prove } from "./api.js";
 import { dialog } from "./dialogs.js";
 import { h } from "./dom.js";
@@ -6,14 +6,14 @@ import { secretField } from "./passwordfield.js";
 import { t } from "./words.js";
 
 /**
- * Does it, after a question for the password unless this page has a confirmation that the server still takes.
+ * Runs an action. Asks for the password first, unless the page has a confirmation that is still valid.
  * @template T
- * @param {string} user who is signed in
+ * @param {string} user the signed-in user
  * @param {() => Promise<T>} work
- * @return {Promise<T | undefined>} undefined when the question was left
+ * @return {Promise<T | undefined>} undefined if the user canceled
  */
 export async function proven(user, work) {
-  // a request without one is sure to be refused
+  // A request without a confirmation would be rejected.
   if (!hasProved()) return (await asked(user)) ? work() : undefined;
   try {
     return await work();

@@ -1,7 +1,7 @@
-// Whom to ask: a sentence in which addresses can be clicked.
+// Renders the support contact, with clickable addresses.
 import { h } from "./dom.js";
 
-// the full stop behind one is the sentence's
+// A trailing period is not part of the address.
 const ADDRESS = /(https?:\/\/[^\s,;]*[^\s,;.)]|[\w.+-]+@[\w-]+(?:\.[\w-]+)+)/;
 
 /** @param {string} sentence @return {(string | Element)[]} */

@@ -1,15 +1,15 @@
-// The copy of somebody's files that another machine has, for when the machine with the files is dead.
+// Offers the replica of a user's files when the machine with the home directory is unreachable.
 import { get, post } from "./api.js";
 import { fill, h } from "./dom.js";
 import { toast } from "./frame.js";
 import { ago, t } from "./words.js";
 
 /**
- * Shows it, when there is one and the machine doesn't answer, with a button to go on with it.
+ * Shows a button that restores the replica, if a replica exists and the home machine is not responding.
  * @param {Element} container
  * @param {string} user
- * @param {string} nextUrl where it goes on then
- * @returns whether there is something to be shown
+ * @param {string} nextUrl the page to open after the restore
+ * @returns whether the offer is shown
  */
 export async function offerCopy(container, user, nextUrl) {
   const home = await get(`/homes/${user}`).catch(() => ({}));

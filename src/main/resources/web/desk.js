@@ -1,7 +1,7 @@
-// The drawing of the sign-in page.
+// The illustration on the sign-in page.
 import { svg } from "./dom.js";
 
-/** The desk of the mark, larger, with a book and the light of its lamp. */
+/** Draws a larger version of the logo's desk, with a book and a lamp. */
 export function desk() {
   return svg(
     "svg.desk",

@@ -1,4 +1,4 @@
-// What opens over a page: a question, a form, a session's log.
+// Dialogs for confirmations, forms and session logs.
 import { facts, remove, text, Trouble } from "./api.js";
 import { h } from "./dom.js";
 import { t } from "./words.js";
@@ -25,7 +25,7 @@ export function dialog(title, ...matter) {
   const box = h("dialog", { "aria-labelledby": "dialog-title" }, h("h2", { id: "dialog-title" }, title), ...matter);
   box.addEventListener("click", (/** @type {Event} */ event) => event.target === box && !box.querySelector("input, textarea") && box.close());
   box.addEventListener("close", () => box.remove());
-  // one that has just been closed hears of it with the next frame, and would lend this one its title until then
+  // A closed dialog is removed only at the next frame. Until then, its title would label the new dialog.
   for (const closed of document.querySelectorAll("dialog:not([open])")) closed.remove();
   document.body.append(box);
   box.showModal();
@@ -36,8 +36,8 @@ export function dialog(title, ...matter) {
  * @param {string} title
  * @param {string} sentence
  * @param {string} verb
- * @param {any[]} more below the sentence
- * @return {Promise<boolean>} false when left in any other way than by the verb
+ * @param {any[]} more content below the sentence
+ * @return {Promise<boolean>} true only if the user pressed the confirm button
  */
 export function confirm(title, sentence, verb, ...more) {
   return new Promise((settle) => {
@@ -54,7 +54,7 @@ export function confirm(title, sentence, verb, ...more) {
 }
 
 /**
- * The last lines of a session's log, read again and again while it is open.
+ * Shows the end of a session's log, and polls it while the dialog is open.
  * @param {string} session
  * @param {string} title
  */
@@ -84,7 +84,7 @@ export function showLog(session, title) {
 }
 
 /**
- * Stops a session when that is confirmed. Who stops somebody else's can tell them why.
+ * Stops a session after confirmation. A user who stops another user's session can give a reason.
  * @param {{ id: string, owner: string }} session
  * @param {string} title
  */

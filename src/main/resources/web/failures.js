@@ -2,7 +2,7 @@
 import { said } from "./said.js";
 import { t } from "./words.js";
 
-/** @typedef {Record<string, any>} Session as the API shows one */
+/** @typedef {Record<string, any>} Session a REST resource */
 
 /**
  * @param {Session} session that has failed

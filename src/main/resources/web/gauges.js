@@ -1,8 +1,8 @@
-// How full a machine is: what users have, and beside it what warm sessions hold until a user needs it.
+// Gauges show how much of a machine is taken by users, and how much by warm sessions.
 import { h } from "./dom.js";
 import { bytes, decimal, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Machine as the API shows a node */
+/** @typedef {Record<string, any>} Machine a node from the API */
 /** @typedef {{ value: number, most: number, warm?: number, written: (amount: number) => string }} Level */
 
 /**
@@ -23,10 +23,10 @@ export function share({ value, most }) {
 }
 
 /**
- * Its words and its bar.
+ * Renders a labeled bar.
  * @param {string} name
  * @param {Level} level
- * @param {string} [words] instead of "this / of that"
+ * @param {string} [words] replaces the default label
  */
 export function gauge(name, { value, most, warm = 0, written }, words) {
   const amounts = words ?? `${written(value)} / ${written(most)}`;
@@ -43,7 +43,7 @@ export function gauge(name, { value, most, warm = 0, written }, words) {
   ];
 }
 
-/** @param {Machine[]} nodes @return what the stripes mean, where there are some */
+/** @param {Machine[]} nodes @return the legend for the stripes, if any */
 export function warmHint(nodes) {
   return nodes.some(({ warmSessions }) => warmSessions > 0) ? t("admin.gauge.warm-hint") : "";
 }

@@ -1,4 +1,4 @@
-// Who is signed in to RStudio itself, beside Carrel: a part of the administration page, there when anybody is.
+// Lists the users who signed in to RStudio directly. The administration page shows the list only if it is not empty.
 import { list } from "./api.js";
 import { fill, h } from "./dom.js";
 import { ago, at, bytes, percent, t } from "./words.js";
@@ -17,7 +17,7 @@ export const guestsBox = h(
   ),
 );
 
-/** They take room, and have no session. */
+/** These users consume capacity without having a Carrel session. */
 export async function loadGuests() {
   const guests = await list("/guests").catch(() => null);
   if (!guests) return;

@@ -1,19 +1,19 @@
-// How an app's page that was signed out gets the cookie of its own origin again, without being left: it takes the usual
-// way through the portal, whose last answer is 204. Browsers then stay on the page (HTML standard, "navigate").
-// Only a window's own navigation carries the portal's cookie; a frame's or a script's request doesn't.
+// Renews the cookie of a signed-out app page without leaving the page. It navigates through the portal, whose last
+// response is 204, so the browser stays on the page (HTML standard, "navigate"). Only a top-level navigation sends the
+// portal's cookie; a request from a frame or script does not.
 
 const LEAST_PAUSE_MS = 3000;
 const MOST_PAUSE_MS = 60000;
 const LOOK_AFTER_MS = [300, 1500];
 
 /**
- * Until this very user is signed in here again. While the page has the keyboard nobody signs in beside it.
- * @param {object} bar what the bar lends
+ * Waits until the same user is signed in again. The user cannot sign in elsewhere while this page has the focus.
+ * @param {object} bar provided by the toolbar
  * @param {string} bar.user
- * @param {() => Promise<{ user?: string, url?: string }>} bar.ask who is signed in on this origin, or else the way to take
- * @param {() => boolean} bar.isOut still
- * @param {() => void} bar.noWay told when only a click leads to the portal
- * @param {{ stays: boolean }} bar.page while it stays, the app isn't told that it might be left
+ * @param {() => Promise<{ user?: string, url?: string }>} bar.ask returns the user of this origin, or the URL for signing in
+ * @param {() => boolean} bar.isOut whether the page is still signed out
+ * @param {() => void} bar.noWay called if the user must click to reach the portal
+ * @param {{ stays: boolean }} bar.page hides the navigation from the app
  * @return {Promise<boolean>} false when the page is no longer signed out
  */
 export async function awaitSignIn({ user, ask, isOut, noWay, page }) {
@@ -41,7 +41,7 @@ export async function awaitSignIn({ user, ask, isOut, noWay, page }) {
 }
 
 /**
- * Cut short when its reader comes back to the page.
+ * Waits, but returns early when the user comes back to the page.
  * @param {number} ms
  * @return {Promise<boolean>} whether somebody may have signed in meanwhile
  */
@@ -58,7 +58,7 @@ function pause(ms) {
   });
 }
 
-/** An app that listens before the bar does may want its user asked before each navigation, also one that leads nowhere. */
+/** An app whose listener runs before the toolbar's may prompt before every navigation, even one that stays on the page. */
 function wouldAsk() {
   const event = document.createEvent("BeforeUnloadEvent");
   event.initEvent("beforeunload", false, true);

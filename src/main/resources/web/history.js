@@ -1,4 +1,4 @@
-// Which sessions have ended, and why: one's own, and everybody's for administrators and for who manages the app.
+// Lists ended sessions and why they ended. Administrators and app managers also see other users' sessions.
 import { facts, list } from "./api.js";
 import { h } from "./dom.js";
 import { frame, showLog } from "./frame.js";
@@ -8,7 +8,7 @@ import { titleOf } from "./session.js";
 import { whose } from "./whose.js";
 import { at, duration, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Session as the API shows one */
+/** @typedef {Record<string, any>} Session a REST resource */
 
 const MOST = 200;
 const { me } = facts();
@@ -19,7 +19,7 @@ const word = (name, values) => t(`history.${name}`, values);
 /** @type {Map<string, Record<string, any>>} */
 const apps = new Map((await list("/apps").catch(() => [])).map((/** @type {any} */ app) => [app.id, app]));
 const named = asked.get("app");
-// one that isn't offered any more, or to others only
+// The app was removed, or is not available to this user.
 if (named && !apps.has(named)) apps.set(named, { id: named, title: named });
 const app = h(
   "select",
@@ -29,13 +29,13 @@ const app = h(
 );
 const failed = h("select", { name: "failed", "aria-label": t("history.outcome") }, h("option", { value: "" }, t("history.any-outcome")), h("option", { value: "true", selected: asked.get("failed") === "true" }, t("history.only-errors")));
 const COLUMNS = ["app", "from", "until", "why", "log"];
-/** whether others' are shown, too */
+/** whether other users' sessions are shown too */
 let isOthers = me.admin;
 const more = h("p.soft", { hidden: true }, t("history.more", { count: MOST }));
 pastTable(main, "/history", {
   word,
   fields: [...(me.admin ? [userField()] : []), app, failed, dayField()],
-  always: { all: "true", most: String(MOST) }, // as far as it is this reader's to see
+  always: { all: "true", most: String(MOST) }, // limited to what this user may see
   show({ items }) {
     isOthers = me.admin || items.some(({ owner }) => owner !== me.user);
     more.hidden = items.length < MOST;

@@ -1,4 +1,4 @@
-// Where a link leads by which somebody comes in for the first time: choose a password, and a name where it is for many.
+// The page of an invitation link. New users choose a password, and also a user name if the link is for a group.
 import { facts } from "./api.js";
 import { desk } from "./desk.js";
 import { h } from "./dom.js";

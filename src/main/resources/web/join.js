@@ -1,5 +1,5 @@
-// A way into somebody else's session: by a link that they made, or for administrators by asking. Only a click here leads
-// in, since mail programs open links to look at them.
+// Joins another user's session through a sharing link or, for administrators, by request. Joining requires a click,
+// because mail programs open links to scan them.
 import { facts, get } from "./api.js";
 import { fill, h } from "./dom.js";
 import { frame } from "./frame.js";

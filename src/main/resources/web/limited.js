@@ -1,11 +1,11 @@
-// Who has all that the rules allow, and who was given more: a table for administrators.
+// A table for administrators of the users who have reached a quota or have been granted more.
 import { list, remove } from "./api.js";
 import { fill, h } from "./dom.js";
 import { toast } from "./frame.js";
 import { hours, isFull, isOwn, isSpent, sessions, time } from "./quota.js";
 import { at, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Quota as the API shows one */
+/** @typedef {Record<string, any>} Quota a REST resource */
 
 const rows = h("tbody");
 
@@ -26,7 +26,7 @@ export const limitedBox = h(
   ),
 );
 
-/** Who can't begin anything new, and who was given more. */
+/** Loads the users who cannot start a session or who have a grant. */
 export async function loadLimited() {
   const all = await list("/quotas").catch(() => null);
   if (!all) return;

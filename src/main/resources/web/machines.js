@@ -1,10 +1,10 @@
-// The machines of a cluster in a table, the fullest first: how much room each has left.
+// A table of the cluster's machines and their capacity, fullest first.
 import { fill, h } from "./dom.js";
 import { gauge, levelsOf, share, warmHint } from "./gauges.js";
 import { drainButton, isSilentMachine, stateChip } from "./node.js";
 import { percent, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Machine as the API shows a node */
+/** @typedef {Record<string, any>} Machine a node from the API */
 
 const COLUMNS = ["node", "state", "sessions", "memory", "cpu", "busy", "acts"];
 const rows = h("tbody");
@@ -22,7 +22,7 @@ export const machinesTable = h(
 );
 
 /**
- * The scarcest of what it has, as a share.
+ * Returns the used share of the scarcest resource.
  * @param {Machine} node
  */
 function fullness(node) {
@@ -31,7 +31,7 @@ function fullness(node) {
 
 /**
  * @param {Machine[]} nodes
- * @param {() => void} drained called when the state of one was changed
+ * @param {() => void} drained called after a node's state was changed
  */
 export function showMachines(nodes, drained) {
   const rank = (/** @type {Machine} */ node) => (isSilentMachine(node) ? 2 : fullness(node));
@@ -45,7 +45,7 @@ export function showMachines(nodes, drained) {
  */
 function row(node, drained) {
   const cell = (/** @type {string} */ name, /** @type {any[]} */ ...matter) => h("td", { class: `c-${name}`, "data-label": t(`machines.${name}`) }, ...matter);
-  // what a silent one said last would pass for the truth of the moment
+  // An unreachable node's last values would look current.
   const isKnown = !isSilentMachine(node);
   return h(
     "tr",

@@ -1,10 +1,10 @@
-// A button that opens a few more things to do. It closes by Esc, by a click elsewhere, and when one of them is chosen.
+// A menu button. The menu closes on Esc, on a click outside, and when an item is chosen.
 import { sign } from "./art.js";
 import { h } from "./dom.js";
 
 /**
- * @param {string} label what it is about, for those who don't see where it stands
- * @param {any[]} matter buttons, links, and what is to be read above them
+ * @param {string} label the name for screen readers
+ * @param {any[]} matter the menu's text, buttons and links
  */
 export function menu(label, ...matter) {
   return h("details.menu", { key: "menu" }, h("summary.icon", { "aria-label": label, title: label }, sign("more")), h("div.sheet.menu-matter", {}, ...matter));
@@ -21,7 +21,7 @@ function openMenus() {
   return [...document.querySelectorAll("details.menu")].filter((each) => each instanceof HTMLDetailsElement && each.open).map((each) => /** @type {HTMLDetailsElement} */ (each));
 }
 
-/** The focus goes back to the button, so that a dialog that was chosen gives it back there. */
+/** Focuses the button, so that a dialog opened from the menu returns the focus to it. */
 function close() {
   for (const open of openMenus()) {
     const held = open.contains(document.activeElement);

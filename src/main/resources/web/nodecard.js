@@ -1,4 +1,4 @@
-// How one node is shown on the map of the cluster.
+// Renders one node on the cluster page.
 import { h } from "./dom.js";
 import { gauge, levelsOf } from "./gauges.js";
 import { drainButton, isSilentMachine, silenceOf, stateChip } from "./node.js";
@@ -8,7 +8,7 @@ import { ago, bytes, decimal, duration, percent, t } from "./words.js";
 /**
  * @param {any} node
  * @param {{ history?: { cpu: number[], load: number[], phi: number[] }, mayDrain?: boolean, drained?: () => void }} [shown]
- *   `history`: newest last; left out where nothing is drawn; `mayDrain`: shows the button; `drained`: called when it was used
+ *   `history`: samples to draw, newest last; `mayDrain`: shows the drain button; `drained`: called after a drain
  */
 export function nodeCard(node, { history, mayDrain = false, drained } = {}) {
   const heading = `node-${node.name}`;
@@ -16,7 +16,7 @@ export function nodeCard(node, { history, mayDrain = false, drained } = {}) {
     "li.sheet.node",
     { key: node.name, "aria-labelledby": heading, class: `sheet node is-${node.state}` },
     h("div.row.between", {}, h("h2", { id: heading }, node.name), stateChip(node)),
-    // what a silent one said last would pass for the truth of the moment
+    // An unreachable node's last values would look current.
     ...(isSilentMachine(node) ? [h("p", {}, silenceOf(node))] : presentOf(node, history)),
     h(
       "details",
@@ -49,7 +49,7 @@ function facts(all) {
 }
 
 /**
- * How surprising a node's silence is, as a share of what counts as too much.
+ * Shows the failure detector's suspicion level relative to its threshold.
  * @param {any} node
  * @param {number[]} [history]
  */
@@ -84,7 +84,7 @@ function line(name, level, words) {
   return h("div.gauge", {}, h("dt", {}, name), h("dd", {}, gauge(name, level, words)));
 }
 
-/** @param {string} name @param {string} value @param {number[]} history @param {number} least top of the curve */
+/** @param {string} name @param {string} value @param {number[]} history @param {number} least the minimum top of the scale */
 function trend(name, value, history, least) {
   return h("div.trend", {}, h("dt", {}, name), h("dd", {}, value), sparkline(history, least));
 }

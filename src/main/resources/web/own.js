@@ -1,4 +1,4 @@
-// What somebody has beside open sessions: rented machines, files, and what is left of their hours.
+// Shows a user's rented machines, home directory and remaining quota.
 import { get, list, remove } from "./api.js";
 import { fill, h } from "./dom.js";
 import { confirm, toast } from "./frame.js";
@@ -9,18 +9,18 @@ let givenBack = 0;
 
 /**
  * @param {Set<string>} known
- * @return {Promise<Set<string>>} ids of the apps of which they have a machine
+ * @return {Promise<Set<string>>} the IDs of the apps for which the user has a machine
  */
 export async function machinesOf(known) {
   const before = givenBack;
   const own = await list("/machines").catch(() => []);
-  // asked before one was given back, it still tells of that one
+  // A response is outdated if a machine was released during the request.
   return givenBack === before ? new Set(own.map((/** @type {{ app: string }} */ { app }) => app)) : known;
 }
 
 /**
  * @param {{ id: string, title: string }} app
- * @return {Promise<boolean>} whether it was given back
+ * @return {Promise<boolean>} whether the machine was released
  */
 export async function giveBack(app) {
   if (!(await confirm(t("machine.title", { title: app.title }), t("machine.sentence"), t("home.give-back")))) return false;
@@ -48,7 +48,7 @@ export async function showOwn(container, user, apps) {
 }
 
 /**
- * @param {Record<string, any>} quota as the API shows it
+ * @param {Record<string, any>} quota a REST resource
  * @param {Map<string, { title: string }>} apps
  */
 function inWords(quota, apps) {
@@ -58,7 +58,7 @@ function inWords(quota, apps) {
 }
 
 /**
- * Where their files are, and the copy; nothing where there is no second machine.
+ * Describes where the user's files and their replica are stored. The text is empty on a single machine.
  * @param {Record<string, any>} home
  */
 function files(home) {

@@ -1,9 +1,9 @@
-// Both ends of the sign-in for a frame in another site's page. The frame has none of the portal's cookies; a small window
-// has them, and tells the frame who is there. What they say to each other only pages of the portal can hear.
+// Both ends of the sign-in for a frame on another site. The frame cannot use the portal's cookies, so a popup window
+// signs in and sends the result to the frame. Only pages of the portal can receive these messages.
 
 /**
- * In the frame.
- * @param {HTMLAnchorElement} button leads to the window's page, which also takes the grant
+ * Runs in the frame.
+ * @param {HTMLAnchorElement} button links to the popup's page, which also accepts the grant
  */
 export function signInByWindow(button) {
   /** @type {Window | null} */
@@ -23,7 +23,7 @@ export function signInByWindow(button) {
 }
 
 /**
- * In the window. Where a provider's page has cut it off from the frame it stays, and says what to do.
+ * Runs in the popup. If a provider's page has detached it from the frame, it stays open and shows instructions.
  * @param {string} grant
  */
 export function answerFrame(grant) {

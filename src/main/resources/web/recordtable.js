@@ -1,12 +1,12 @@
-// A table of what all machines remember, below the fields that narrow it: what History and the audit log share.
+// A table of records from all machines, with filter fields. The history page and the audit log both use it.
 import { get } from "./api.js";
 import { fill, h } from "./dom.js";
 import { nameTab, toast } from "./frame.js";
 import { t } from "./words.js";
 import { zoneHint } from "./zone.js";
 
-/** @typedef {{ items: any[], silent: string[], older?: string }} Found as the API answers */
-/** @typedef {(name: string, values?: Record<string, any>) => string} Words of one page: its columns, `title`, `about`, `none`, `silent` */
+/** @typedef {{ items: any[], silent: string[], older?: string }} Found a REST response */
+/** @typedef {(name: string, values?: Record<string, any>) => string} Words a page's texts: its columns, `title`, `about`, `none`, `silent` */
 
 const USER = /^[a-z0-9_][a-z0-9_.@-]{0,63}$/;
 export const asked = new URLSearchParams(location.search);
@@ -32,12 +32,12 @@ export function cellOf(word, column, ...matter) {
 }
 
 /**
- * Looks at once, and whenever a field has changed. The address has what was asked for, so that it can be handed on.
+ * Loads the records now and whenever a filter changes. The filters are kept in the URL, so that it can be shared.
  * @param {HTMLElement} main
  * @param {string} path of the resource
  * @param {{ word: Words, fields: HTMLInputElement[], always?: Record<string, string>, show: (found: Found) => { columns: string[], rows: HTMLElement[] } }} parts
- *   `fields` are named as the parameters are; `always`: other parameters
- * @return the body of the table, and how to add the rows that follow
+ *   `fields` are named after the query parameters; `always` has fixed parameters
+ * @return the table's body, and a function that loads more rows
  */
 export function pastTable(main, path, { word, fields, always = {}, show }) {
   const missing = h("p.sheet.attention", { hidden: true });
@@ -49,7 +49,7 @@ export function pastTable(main, path, { word, fields, always = {}, show }) {
   /** @type {Found} */
   let shown = { items: [], silent: [] };
 
-  /** @param {Found} [kept] what stays, above what follows it */
+  /** @param {Found} [kept] the rows to keep above the new ones */
   async function look(kept) {
     const mine = ++looks;
     const wanted = new URLSearchParams();
@@ -60,7 +60,7 @@ export function pastTable(main, path, { word, fields, always = {}, show }) {
     try {
       /** @type {Found} */
       const found = isNobody ? { items: [], silent: [] } : await get(`${path}?${new URLSearchParams({ ...Object.fromEntries(wanted), ...always })}`);
-      if (mine !== looks) return; // something else was chosen meanwhile
+      if (mine !== looks) return; // The filters changed during the request.
       shown = { ...found, items: [...(kept?.items ?? []), ...found.items], silent: [...new Set([...(kept?.silent ?? []), ...found.silent])] };
       draw();
     } catch (trouble) {
@@ -79,7 +79,7 @@ export function pastTable(main, path, { word, fields, always = {}, show }) {
   }
 
   function anew() {
-    // where the rows of another choice ended says nothing of this one
+    // The previous position does not apply to the new filters.
     shown = { ...shown, older: undefined };
     look();
   }

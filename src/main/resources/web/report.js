@@ -1,16 +1,16 @@
-// What went wrong in an app, ready to be pasted into a mail to whoever offers it.
+// Copies an error report that the user can send to the app's owner.
 
 /**
  * @param {string} title of the app
- * @param {Element} shown holds the app's own words
- * @return {Promise<boolean>} whether it is on the clipboard
+ * @param {Element} shown contains the app's error message
+ * @return {Promise<boolean>} whether the report was copied
  */
 export async function copyReport(title, shown) {
   try {
     await navigator.clipboard.writeText(`${title}, ${new Date().toLocaleString()}\n${shown.textContent}`);
     return true;
   } catch {
-    // without encryption, and in frames, browsers give no clipboard: what is selected can be copied by hand
+    // The clipboard is unavailable in frames and without HTTPS. The user can still copy the selected text.
     getSelection()?.selectAllChildren(shown);
     return false;
   }

@@ -1,4 +1,4 @@
-// A sentence of the server, in the reader's language where the bundle has it.
+// Shows server messages in the user's language, if a translation exists.
 import { facts } from "./api.js";
 import { h } from "./dom.js";
 import { translate } from "./sentences.js";
@@ -12,7 +12,7 @@ const { me, reader = me?.user } = facts();
 /**
  * @param {string} sentence in English
  * @param {string} [title] of the app that it is about
- * @return undefined when there are no words for it
+ * @return undefined if there is no translation
  */
 export function translated(sentence, title) {
   return translate(bundle, sentence, title, reader);
@@ -28,7 +28,7 @@ export function said(sentence, title) {
 }
 
 /**
- * Why an app can't be started. What isn't known here is about how it is set up: "R has no package shiny: apt-get …".
+ * Explains why an app cannot start. An unknown message is a setup problem, such as "R has no package shiny: apt-get …".
  * @param {string} sentence in English
  * @param {string} [title]
  */

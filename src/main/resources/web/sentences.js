@@ -1,17 +1,17 @@
-// What the server says in English, in the reader's words. As with gettext, the English sentence is the key: the language's
-// file `….said.json` has it behind `said.`, with {names} for what changes. Of several keys that fit the longest counts;
-// capitals and a last full stop don't. What a semicolon divides is said apart; a {quote} and the {rest} may hold one.
-// The keys after the blank line are reasons for a session's end as version 0.1 stores and sends them.
+// Translates the server's English messages. As with gettext, the English text is the key. `LANGUAGE.said.json` stores
+// it with the prefix `said.` and with {placeholders}. The longest matching key wins, ignoring case and a final period.
+// Parts separated by semicolons are translated separately, but {quote} and {rest} may contain semicolons.
+// The keys after the blank line are session end reasons as version 0.1 stores and sends them.
 
-/** these hold words of the server too: "stopped because …" */
+/** These placeholders contain nested messages: "stopped because …" */
 const NESTED = ["why", "what", "rest", "limit", "time", "most"];
 
 /**
  * @param {Record<string, string>} bundle
  * @param {string} sentence
  * @param {string} [title] stands for the id of an {app}
- * @param {string} [reader] the user who is "you"
- * @return {string | undefined} undefined when the bundle doesn't have it
+ * @param {string} [reader] the user to address as "you"
+ * @return {string | undefined} undefined if there is no translation
  */
 export function translate(bundle, sentence, title, reader) {
   const [, by, says = ""] = /^stopped by (\S+)(, who says: .+)?$/s.exec(sentence) ?? [];

@@ -1,4 +1,4 @@
-// One of "my sessions" as a line: what it is, until when it stays open, the way in; and the rest in its menu.
+// Renders a row of "my sessions", with its title, its stop time, a link and a menu.
 import { post } from "./api.js";
 import { h } from "./dom.js";
 import { showLog, stop, toast } from "./frame.js";
@@ -10,7 +10,7 @@ import { ago, at, bytes, duration, now, percent, t } from "./words.js";
  * A session and an app as the API shows them (`/api/v1/openapi.json`).
  * @typedef {Record<string, any>} Session
  * @typedef {Record<string, any>} App
- * @typedef {(sentence: string) => Element | undefined} Said a sentence of the server, once there are words for it
+ * @typedef {(sentence: string) => Element | undefined} Said renders a server message once translations are loaded
  */
 
 /**
@@ -31,7 +31,7 @@ export function sessionRow(session, apps, said) {
 }
 
 /**
- * Until when it stays, or why it doesn't.
+ * Says when or why the session stops.
  * @param {Session} session
  * @param {Said} said
  */
@@ -120,8 +120,8 @@ function facts(session) {
  * The address that starts this app under this name, or returns to it.
  * @param {App} app
  * @param {string} name
- * @param {Record<string, string>} [wishes] what is chosen for it, `carrel-on`: the machine, `carrel-elsewhere`: anew, beside
- *   the one on a machine that doesn't answer
+ * @param {Record<string, string>} [wishes] the chosen options; `carrel-on` names a machine, and `carrel-elsewhere` starts
+ *   a new session if the old one is unreachable
  */
 export function startUrl(app, name, wishes) {
   const url = name === "default" ? app.startUrl : `${app.startUrl}/${encodeURIComponent(name)}`;
@@ -130,7 +130,7 @@ export function startUrl(app, name, wishes) {
 }
 
 /**
- * What a session was begun with, as far as its app still offers that.
+ * Returns the session's options that its app still offers.
  * @param {App} app
  * @param {Session} session
  */

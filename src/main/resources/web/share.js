@@ -1,12 +1,12 @@
-// Whom a session's user lets in beside themselves: a dialog of the bar, fetched when it is wanted.
+// The toolbar's dialog for sharing a session with other users. It is loaded on demand.
 
 const MINUTES = [15, 60, 240, 1440];
 const PEOPLE = [1, 2, 5, 10, 20];
 
 /**
- * @param {object} bar what the bar lends
- * @param {(key: string, values?: object) => string} bar.say the words behind a whole key
- * @param {(verb: string, body?: object) => Promise<any>} bar.post rejects with the reason in the reader's words
+ * @param {object} bar provided by the toolbar
+ * @param {(key: string, values?: object) => string} bar.say returns the message for a full key
+ * @param {(verb: string, body?: object) => Promise<any>} bar.post rejects with a translated reason
  * @param {(tag: string, attributes: object, ...children: any[]) => HTMLElement} bar.element
  * @param {(instant: string) => string} bar.timeOfDay
  * @param {boolean} bar.editsApart whether people in the session do not see each other's edits
@@ -42,7 +42,7 @@ export function sharingDialog({ say, post, element, timeOfDay, editsApart }) {
     attempt(async () => show(await post("share", { role, minutes: Number(minutes.select.value), people: Number(places.select.value) })));
   };
 
-  /** @param {any} state as the bar has it */
+  /** @param {any} state the toolbar's state */
   function open(state) {
     roles.replaceChildren(roles.firstChild ?? "", ...state.roles.map((/** @type {string} */ role, /** @type {number} */ i) => radio(role, i === 0, state.roles.length > 1)));
     form.hidden = state.roles.length === 0;
@@ -81,7 +81,7 @@ export function sharingDialog({ say, post, element, timeOfDay, editsApart }) {
     const copy = act("share.copy", async () => {
       address.focus();
       address.select();
-      // without encryption browsers give no clipboard: what is selected can be copied by hand
+      // The clipboard requires HTTPS. The user can still copy the selected text.
       await navigator.clipboard?.writeText(link.url).then(() => (copy.textContent = say("share.copied")), () => {});
     });
     copy.className = "keep";
@@ -91,7 +91,7 @@ export function sharingDialog({ say, post, element, timeOfDay, editsApart }) {
     address.select();
   }
 
-  /** @param {string} role @param {boolean} checked @param {boolean} app whether it is one whose pages can be shown */
+  /** @param {string} role @param {boolean} checked @param {boolean} app whether the app supports viewing */
   function radio(role, checked, app) {
     const text = role === "view" ? "share.view" : app ? "share.work-app" : "share.work-all";
     return element("label", {}, element("input", { type: "radio", name: "role", value: role, ...(checked && { checked: "" }) }), element("span", {}, say(text)));

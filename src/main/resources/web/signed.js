@@ -1,14 +1,14 @@
-// The portal's tabs in one browser sign out together, and go on together when somebody has signed in again.
+// Keeps the portal's tabs in step when the user signs out or signs in again.
 
 const room = "BroadcastChannel" in window ? new BroadcastChannel("carrel-signed-in") : undefined;
 
-/** @param {boolean} isIn somebody is signed in now, or nobody any more */
+/** @param {boolean} isIn whether a user is signed in now */
 export function tell(isIn) {
   room?.postMessage(isIn);
 }
 
 /**
- * @param {boolean} isIn what is waited for
+ * @param {boolean} isIn the state to wait for
  * @param {() => void} then
  */
 export function when(isIn, then) {

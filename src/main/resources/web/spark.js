@@ -1,4 +1,4 @@
-// A curve of the last samples. Decoration: the numbers stand beside it.
+// Sparklines are decorative, because the numbers are shown next to them.
 import { svg } from "./dom.js";
 
 /**

@@ -1,7 +1,7 @@
-// Who reads a notice. Notices are for anybody, on any host; but at an app's address on the portal the reader is signed in.
+// Finds the user of a notice page. Notice pages are public, but at an app's URL on the portal the user is signed in.
 import { me } from "./api.js";
 
-/** @return {Promise<any>} undefined where that isn't known */
+/** @return {Promise<any>} undefined if the user is unknown */
 export async function starter() {
   return isAtApp() ? me().catch(() => undefined) : undefined;
 }

@@ -1,24 +1,23 @@
-// One event stream for all tabs of a host name. Over HTTP/1.1 a browser has six connections to a host, for all its tabs
-// together (HTML standard, "Authoring notes" of EventSource): with a stream for each tab the seventh would load for
-// ever. So one tab holds the stream and passes on what comes.
+// Shares one event stream among all tabs of a host. Over HTTP/1.1, a browser opens at most six connections to a host
+// (HTML standard, "Authoring notes" of EventSource), so a seventh tab with its own stream would hang. One tab, the
+// holder, opens the stream and forwards its events.
 //
-// The tabs agree by BroadcastChannel alone: Android's Chrome had no SharedWorker for long, and an app's policy may forbid
-// it (worker-src); Web Locks need https. Who finds no holder becomes it; of two the one with the smaller id stays.
+// Tabs coordinate only by BroadcastChannel: older Chrome on Android lacks SharedWorker, an app's policy may forbid it
+// (worker-src), and Web Locks need HTTPS. A tab that finds no holder becomes the holder. The smaller ID wins a tie.
 //
-// What a stream tells depends on whose cookie asked for it. So when somebody else signs in, in another tab, their pages
-// share no stream with those that were there.
+// A stream's events depend on the signed-in user, so tabs of different users never share a stream.
 
 const ROOM = "carrel-stream-1";
-const JOINED = "/.carrel/events"; // several streams as one: JoinedEvents.java
+const JOINED = "/.carrel/events"; // see MultiplexedEvents.java
 const NAMES = ["state", "session", "progress", "node", "gone", "waiting", "over", "notices"];
 const MOST = 100; // addresses in one stream
 const MOST_APART = 4; // of a browser's six connections
-const APART_MS = 10000; // before a joined one is tried again
-const PLACE = "/tickets/"; // in the address of a place in line, which is lost when nobody listens
+const APART_MS = 10000; // before multiplexing is retried
+const PLACE = "/tickets/"; // marks the URL of a queue position, which expires without a listener
 const GATHER_MS = 100;
-const ANSWER_MS = 300; // for the first question
+const ANSWER_MS = 300; // for the first request
 const ASK_MS = 10000;
-const DOUBT_MS = 2000; // for the later ones: a page may be busy
+const DOUBT_MS = 2000; // for later requests, as a page may be busy
 const FORGET_MS = 3 * 60000; // browsers let a hidden tab's timers run once a minute
 const ASLEEP_MS = 60 * 60000;
 const PATIENCE_MS = 1000;
@@ -28,13 +27,13 @@ const MOST_PATIENCE_MS = 30000;
 /** @typedef {{ listeners: Set<Handlers>, open: boolean, shut: boolean, patience: number }} Followed */
 /** @typedef {{ source: EventSource, addresses: string[], open: boolean }} Stream */
 /**
- * What a tab says to the others: what it wants, that it holds the stream and what came, or that it no longer does.
+ * A message between tabs: a subscription, a forwarded event, or a change of the holder.
  * @typedef {{ wants?: string, holds?: string, bye?: string, addresses?: string[], asleep?: boolean, open?: string[], lost?: string[],
  *   shut?: string[], name?: string, address?: string, data?: string }} Words
  */
 
 const me = Math.random().toString(36).slice(2);
-/** @type {Map<string, Followed>} by address: what this tab wants */
+/** @type {Map<string, Followed>} this tab's subscriptions by URL */
 const followed = new Map();
 /** @type {BroadcastChannel | import("./channel.js").KeptChannel | undefined} */
 let room;
@@ -46,27 +45,26 @@ let doubt;
 let rounds;
 let roomName = ROOM;
 
-// what only the holder has
+// the holder's state
 /** @type {Map<string, { addresses: string[], until: number }>} by tab */
 const wishes = new Map();
 /** @type {Stream | undefined} */
 let stream;
-/** @type {Stream | undefined} the one that is to take its place */
+/** @type {Stream | undefined} the replacement stream */
 let fresh;
-/** @type {Set<Stream>} beside it, of one address each, while no joined one can be had */
+/** @type {Set<Stream>} single-URL streams, used while multiplexing is unavailable */
 const apart = new Set();
 let joinsAgain = 0;
 /** @type {number | undefined} */
 let gathering;
 
 /**
- * Follows an event stream of this host for as long as the page lives. When it is refused or ends, it is asked for again,
- * less and less often.
+ * Subscribes to an event stream of this host. If the stream is refused or ends, it is retried with backoff.
  * @param {string | URL} url
- * @param {Handlers} on handlers by event name, given the parsed data; `open` whenever it begins or goes on: what happened before is
- *   to be asked for then; `lost` while there is none; `refused` when it ended or can't be had at this moment
- * @param {string} [user] whose page this is; the same at each call
- * @return a function that ends it
+ * @param {Handlers} on handlers by event name, given the parsed data. `open` is called on each connect, and should fetch missed
+ *   changes; `lost` on a disconnect; `refused` if the stream has ended or is unavailable.
+ * @param {string} [user] the page's user; the same in every call
+ * @return a function that unsubscribes
  */
 export function follow(url, on, user = "") {
   roomName = `${ROOM} ${user}`;
@@ -85,17 +83,17 @@ export function follow(url, on, user = "") {
   };
 }
 
-// ---- among the tabs -------------------------------------------------------------------------------------------------
+// ---- Coordination between tabs
 
 async function enter() {
   rounds = setInterval(() => (holder === me ? arrange() : ask(DOUBT_MS)), ASK_MS);
   try {
     const Channel = "BroadcastChannel" in window ? BroadcastChannel : (await import("./channel.js")).KeptChannel;
-    if (!rounds) return; // the page has gone
+    if (!rounds) return; // The page has closed.
     room = new Channel(roomName);
     room.onmessage = (/** @type {{ data: Words }} */ { data }) => hear(data);
   } catch {
-    // nothing may be kept: each tab has its own
+    // Storage is blocked, so each tab has its own stream.
   }
   ask(ANSWER_MS);
 }
@@ -141,12 +139,12 @@ function hear(words) {
   if (wants) {
     if (holder === me) note(words);
   } else if (bye) {
-    if (words.asleep) note({ wants: bye, ...words }); // for the next holder, who may be me
+    if (words.asleep) note({ wants: bye, ...words }); // for the next holder, which may be this tab
     if (bye !== holder) return;
     forgetHolder();
     ask(0);
   } else if (holder === me && holds > me) {
-    tellOpen(); // so it gives way
+    tellOpen(); // The other tab then yields.
   } else {
     heard = true;
     if (holder === me) resign();
@@ -159,7 +157,7 @@ function hear(words) {
   }
 }
 
-/** What is open at the next one is new: something may have happened between. */
+/** The next holder's streams count as new, because events may have been missed. */
 function forgetHolder() {
   holder = "";
   for (const entry of followed.values()) entry.open = false;
@@ -174,7 +172,7 @@ function take({ open = [], lost = [], shut = [], name = "", address = "", data =
   if (!name || !entry) return;
   entry.patience = PATIENCE_MS;
   tell(entry, name, read(data));
-  // for the frame, whatever else the page wants of the stream
+  // The page header always needs these events.
   if (name === "notices") dispatchEvent(new CustomEvent(name, { detail: read(data) }));
 }
 
@@ -219,7 +217,7 @@ function read(data) {
   }
 }
 
-// ---- of the one that holds the stream -------------------------------------------------------------------------------
+// ---- The holder
 
 function hold() {
   forgetHolder();
@@ -267,7 +265,7 @@ function note({ wants: tab = "", addresses = [], asleep }) {
   gathering = setTimeout(arrange, GATHER_MS);
 }
 
-/** Has in the stream what the tabs want, and nothing else: a session may end when nobody looks at it. */
+/** Subscribes only to what the tabs need, so that an unwatched session can end. */
 function arrange() {
   for (const [tab, { until }] of wishes) if (until < Date.now()) wishes.delete(tab);
   const all = [...new Set([...wishes.values()].flatMap(({ addresses }) => addresses))].sort().slice(0, MOST);
@@ -285,8 +283,8 @@ function arrange() {
 }
 
 /**
- * During an upgrade a gateway may be asked that knows no joined streams yet. Then each address that has none gets one of
- * its own, those that wait in line first; the others ask again.
+ * During an upgrade, a gateway may not support multiplexing yet. URLs then get separate streams, queue positions first.
+ * The remaining URLs are retried later.
  * @param {string[]} all
  */
 function part(all) {
@@ -309,7 +307,7 @@ function keepApart(wantedStill) {
 }
 
 /**
- * The old stream ends when the new one is there, so that nothing is missed and no place in line is lost.
+ * The old stream closes after the new one opens, so that no event or queue position is lost.
  * @param {string[]} addresses
  * @return {Stream}
  */
@@ -347,14 +345,14 @@ function dial(addresses) {
       const space = joined ? data.indexOf(" ") : -1;
       tellAll({ name, address: numbered[joined ? data.slice(0, space) : 0], data: data.slice(space + 1) });
     });
-  // signed out; when a stream only ends, browsers ask again after three seconds
+  // The user is signed out. Browsers would otherwise reconnect after three seconds.
   source.addEventListener("out", () => shut(made, addresses));
   source.addEventListener("shut", ({ data }) => shut(made, [numbered[data]]));
   return made;
 }
 
 /**
- * These are refused, or have ended; the others go on. Whoever wants them asks again.
+ * Drops the URLs that were refused or have ended. Their subscribers retry.
  * @param {Stream} made
  * @param {string[]} addresses
  */
@@ -375,15 +373,15 @@ function refuse(addresses) {
   tellAll({ shut: addresses });
 }
 
-// ---- tabs come, sleep and go ----------------------------------------------------------------------------------------
+// ---- Tab lifecycle
 
 addEventListener("pagehide", leave);
 addEventListener("pageshow", ({ persisted }) => persisted && followed.size > 0 && enter());
-// by api.js: the stream ends with the sign-in, and must not be asked for again
+// Sent by api.js. The stream must not reconnect after a sign-out.
 addEventListener("signing-out", leave);
 addEventListener("still-signed-in", () => followed.size > 0 && enter());
 document.addEventListener("visibilitychange", () => document.hidden || (rounds && holder !== me && ask(DOUBT_MS)));
-// a frozen page passes nothing on; alone it keeps what it has, for a visitor's session lives by it
+// A frozen page cannot forward events. A lone tab keeps its stream, which keeps a visitor's session alive.
 document.addEventListener("freeze", () => {
   if (holder !== me) return say({ wants: me, addresses: wanted(), asleep: true });
   if (wishes.size < 2) return;

@@ -1,4 +1,4 @@
-// What stands in the place of a published app's log, for a user who may not read it.
+// Names the people to contact, for a user who may not read a published app's log.
 import { h } from "./dom.js";
 import { t } from "./words.js";
 

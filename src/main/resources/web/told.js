@@ -1,11 +1,11 @@
-// Notices to all users beside an app, above its bar (bar.js): each until its reader puts it away.
+// Shows announcements above an app's toolbar (bar.js) until the user dismisses them.
 const AWAY = "carrel.notices.away";
-const MOST = 20; // older ones are over
+const MOST = 20; // Older announcements have expired.
 let away = putAway();
 let shown = "";
 
 /**
- * The same words for another time are news.
+ * The same text with another end time counts as a new announcement.
  * @param {{ text: string, until?: string }} notice
  */
 function nameOf({ text, until = "" }) {
@@ -16,12 +16,12 @@ function nameOf({ text, until = "" }) {
  * @param {ShadowRoot} root of the bar
  * @param {{ text: string, translations?: Record<string, string>, kind: string, until?: string }[]} notices
  * @param {string} language
- * @param {string} close what the button does, in words
+ * @param {string} close the label of the dismiss button
  */
 export function tell(root, notices, language, close) {
   const left = notices.filter((notice) => !away.includes(nameOf(notice)));
   const now = JSON.stringify(left);
-  if (now === shown) return; // a screen reader would hear it again
+  if (now === shown) return; // A screen reader would read the text again.
   shown = now;
   root.querySelector(".told")?.remove();
   if (left.length === 0) return;
@@ -60,6 +60,6 @@ function keep() {
   try {
     localStorage.setItem(AWAY, JSON.stringify(away));
   } catch {
-    // kept for as long as the page, then
+    // Without storage, the dismissal lasts until the page is reloaded.
   }
 }

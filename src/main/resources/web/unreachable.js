@@ -1,4 +1,4 @@
-// The machine that has somebody's session doesn't answer: since when, and the way to begin anew on another one.
+// Shown when a session's machine is not responding. It offers to start a new session on another machine.
 import { facts, get } from "./api.js";
 import { offerCopy } from "./copy.js";
 import { h } from "./dom.js";
@@ -33,14 +33,14 @@ main.append(
 setInterval(look, LOOK_EVERY_MS);
 if (filesOf) askAboutFiles();
 
-/** Its app works with files that are on the same machine: one question is enough. */
+/** The user's files are on the same machine, so one question covers both the files and the session. */
 async function askAboutFiles() {
   if (!(await offerCopy(copy, filesOf, elsewhereUrl))) return;
   choice.remove();
   anew.remove();
 }
 
-/** Goes on when the machine is back, and when the time has come to begin anew. */
+/** Continues when the machine responds again, or when it is time to start a new session. */
 async function look() {
   const session = await get(sessionUrl, 404).catch((trouble) => (trouble.status === 404 ? {} : undefined));
   if ((session && !session.silentSince) || (anewAt && now() > Date.parse(anewAt))) location.replace(startUrl);

@@ -3,10 +3,10 @@ import { h } from "./dom.js";
 import { chip, isLive, isShared, isSilent, isWarm } from "./session.js";
 import { t, userName } from "./words.js";
 
-/** @typedef {Record<string, any>} Session as the API shows one */
+/** @typedef {Record<string, any>} Session a REST resource */
 
 /**
- * Of one that is of nobody with an account, as far as there is a word.
+ * Returns a label for an owner that is not a user, or an empty string.
  * @param {Session} session
  */
 export function ownersWords(session) {

@@ -1,4 +1,4 @@
-// Days are the server's, and times of day the browser's: whoever is elsewhere must know.
+// Days use the server's time zone and times use the browser's, so users in another zone need a hint.
 import { facts } from "./api.js";
 import { h } from "./dom.js";
 import { t } from "./words.js";

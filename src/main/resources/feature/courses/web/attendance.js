@@ -1,4 +1,4 @@
-// Who came to a meeting of a course, and what broke for whom; followed while it is open.
+// A live dialog that shows who attended a course meeting, and whose sessions failed.
 import { get } from "./api.js";
 import { dialog } from "./dialogs.js";
 import { fill, h } from "./dom.js";
@@ -8,7 +8,7 @@ import { timeSpan } from "./timespan.js";
 import { personName, stateChip, whose } from "./whose.js";
 import { at, now, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Info as the API shows it */
+/** @typedef {Record<string, any>} Info a REST resource */
 
 const LOOK_EVERY_MS = 5000;
 const REMEMBERED_MS = 30 * 24 * 60 * 60 * 1000;

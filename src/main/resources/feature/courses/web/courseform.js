@@ -1,23 +1,23 @@
-// The form by which a course is planned or changed.
+// The form for creating or editing a course.
 import { post } from "./api.js";
 import { dialog } from "./dialogs.js";
 import { h } from "./dom.js";
 import { now, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Info as the API shows it */
+/** @typedef {Record<string, any>} Info a REST resource */
 
 const MINUTE_MS = 60 * 1000;
 const DAY_MINUTES = 24 * 60;
 
 /**
  * @param {{ apps: Info[], groups: Info[] }} options
- * @param {Info} [course] absent: a new one
- * @return {Promise<unknown>} settled when it is closed
+ * @param {Info} [course] omitted for a new course
+ * @return {Promise<unknown>} resolves when the dialog closes
  */
 export function courseForm({ apps, groups }, course) {
   const plan = course?.plan ?? fresh(apps);
   const [day, from] = plan.begins.split("T");
-  // a course keeps a group that has lost its members
+  // A course keeps its group even if the group has no members left.
   const members = new Map([...plan.groups.map((/** @type {string} */ name) => [name, 0]), ...groups.map((group) => [group.name, group.members])]);
   const wrong = h("p", { role: "alert" });
   const submit = h("button.primary", {}, t("courses.save"));

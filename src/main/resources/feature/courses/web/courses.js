@@ -1,4 +1,4 @@
-// Courses, for whoever manages their apps: will the machines hold the next meeting, and what can be done when they won't.
+// The courses page for app managers. It shows whether the next meeting fits on the machines, and what to do if not.
 import { facts, get, list, post, remove, stillIn } from "./api.js";
 import { fill, h } from "./dom.js";
 import { confirm, connection, frame, nameTab, toast } from "./frame.js";
@@ -6,7 +6,7 @@ import { follow } from "./stream.js";
 import { timeSpan } from "./timespan.js";
 import { bytes, n, now, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Info as the API shows it */
+/** @typedef {Record<string, any>} Info a REST resource */
 
 const LOOK_EVERY_MS = 10000;
 const LEAD_MS = 10 * 60 * 1000;
@@ -26,7 +26,7 @@ follow("/api/v1/events", { open: () => online(true), lost: () => online(false), 
 await act(async () => (options = await get("/course-options")));
 setInterval(() => document.hidden || load().catch(() => online(false)), LOOK_EVERY_MS);
 
-/** @param {() => Promise<unknown>} work after which the page shows how things stand */
+/** @param {() => Promise<unknown>} work the page is refreshed after it */
 async function act(work) {
   try {
     await work();

@@ -1,4 +1,4 @@
-// From when until when, as the reader's country writes it.
+// Formats a time range in the user's locale.
 
 const language = document.documentElement.lang;
 const locale = navigator.languages.find((tag) => tag.startsWith(language)) ?? language;

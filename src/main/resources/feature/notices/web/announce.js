@@ -1,4 +1,4 @@
-// The form by which an administrator tells all users something.
+// The form in which an administrator posts an announcement to all users.
 import { list, post, remove } from "./api.js";
 import { dialog } from "./dialogs.js";
 import { h } from "./dom.js";
@@ -37,7 +37,7 @@ export async function announce() {
     done(post("/notices", { text: text.value.trim(), kind: warning.checked ? "warning" : "info", ...end }), "announce.said");
   }
 
-  /** @param {Promise<any>} work @param {string} words said when it is done */
+  /** @param {Promise<any>} work @param {string} words the key of the success message */
   async function done(work, words) {
     try {
       await work;

@@ -1,7 +1,7 @@
-# Installs one package into result/, from its source or from a binary, and sees that it loads.
-#   CARREL_PACKAGE  its name
-#   CARREL_ADDRESS  of its archive
-#   CARREL_INSIDE   where it lies below the archive's one directory
+# Installs one source or binary package into result/, and checks that it loads.
+#   CARREL_PACKAGE  the package's name
+#   CARREL_ADDRESS  the URL of its archive
+#   CARREL_INSIDE   its path below the archive's top directory
 source(file.path(Sys.getenv("CARREL_SCRIPTS"), "repository.R"))
 
 name <- Sys.getenv("CARREL_PACKAGE")

@@ -1,10 +1,10 @@
-"""Installs requirements, and then the packages among its words, into result/_python.
+"""Installs the requirements, and then the packages given as arguments, into result/_python.
 
-pip works in a virtual environment that sees the machine's packages. Those that it takes from there are named in
-result/.machine, a line `name version` for each.
+pip runs in a virtual environment that can see the machine's packages. The ones that it uses are listed in
+result/.machine, with one line `name version` for each.
 
-CARREL_REQUIREMENTS  the file; none where it is empty
-CARREL_INDEX         address or directory that stands in the place of all indexes
+CARREL_REQUIREMENTS  the requirements file, or empty for none
+CARREL_INDEX         a URL or directory that replaces all indexes
 """
 
 import codecs

@@ -1,12 +1,12 @@
 #!/bin/sh
-# One step of a build, as a user of its own (BuildJobs): job.sh COMMAND...
-# The command runs in $TMPDIR/work, finds packages in $TMPDIR/library, and leaves what it makes in $TMPDIR/result.
-# No path that comes in the environment may become a program's word: those are in /proc for all.
-#   CARREL_TREES       directories whose entries make up the library, with colons between
-#   CARREL_FILES       a directory of which work is a copy; or, with CARREL_ONLY, that one file of it
-#   CARREL_OUTLET      where the result goes, as tar.gz
-#   CARREL_FILE_MOST   kilobytes of one file
-#   CARREL_DISK_MOST   kilobytes of all
+# Runs one build step as a separate user (BuildJobs): job.sh COMMAND...
+# The command runs in $TMPDIR/work, finds packages in $TMPDIR/library, and writes its output to $TMPDIR/result.
+# Never pass a path from the environment as an argument, because all users can read arguments in /proc.
+#   CARREL_TREES       colon-separated directories whose entries make up the library
+#   CARREL_FILES       the directory to copy to work; with CARREL_ONLY, only that file is copied
+#   CARREL_OUTLET      the destination of the result, as tar.gz
+#   CARREL_FILE_MOST   the maximum size of one file, in kilobytes
+#   CARREL_DISK_MOST   the maximum total size, in kilobytes
 set -eu
 look_seconds=2
 outlet=$CARREL_OUTLET

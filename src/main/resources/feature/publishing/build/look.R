@@ -1,7 +1,7 @@
-# Writes what repositories offer to result/OFFERS: all their current packages, and older versions that are asked for.
-#   CARREL_REPOSITORIES  addresses, the best first; none: those of this R
+# Lists the repositories' current packages, and any requested older versions, in result/OFFERS.
+#   CARREL_REPOSITORIES  URLs in order of preference; defaults to R's configured repositories
 #   CARREL_WANTED        name_version of each package
-#   CARREL_UNDESCRIBED   those of them whose dependencies aren't known
+#   CARREL_UNDESCRIBED   the requested packages whose dependencies are unknown
 source(file.path(Sys.getenv("CARREL_SCRIPTS"), "repository.R"))
 
 index_seconds <- 30

@@ -1,6 +1,6 @@
 # Serves the files of the working directory on a socket: perl pages.pl SOCKET
-# CARREL_ENTRY is the first page. No directory is listed; the manifest and names that begin with a dot aren't there.
-# One process for each connection, and only modules of perl-base: a session of pages takes a few megabytes.
+# CARREL_ENTRY is the start page. Directory listings, the manifest and hidden files are not served.
+# It forks for each connection and uses only modules of perl-base, so a session needs just a few megabytes.
 use strict;
 use warnings;
 use IO::Socket::UNIX;
@@ -34,7 +34,7 @@ sub refuse {
     print $client "$status\n" if $method ne 'HEAD';
 }
 
-# RFC 9110, 14: one range, or all
+# RFC 9110, section 14: serve a single range or the whole file.
 sub send_file {
     my ($client, $method, $name, $request) = @_;
     open my $file, '<:raw', $name or return refuse($client, $method, '404 Not Found');
@@ -48,7 +48,7 @@ sub send_file {
         ($status, @range) = ('206 Partial Content', "Content-Range: bytes $from-$to/$size");
     }
     my $left = $to - $from + 1;
-    # a session's files never change, and the next session has another address
+    # A session's files never change, and the next session has another URL.
     head($client, $status, $left, "Content-Type: $type", 'Accept-Ranges: bytes', 'Cache-Control: private, max-age=3600', @range);
     return if $method eq 'HEAD';
     seek $file, $from, 0;
@@ -80,7 +80,7 @@ sub answer {
     send_file($client, $method, $path, $request);
 }
 
-# for its user, and for the group of its directory, which is the gateway's
+# Allow the session's user and the directory's group, which is the gateway's.
 umask 007;
 my $server = IO::Socket::UNIX->new(Local => $ARGV[0], Listen => SOMAXCONN) or die "Error: could not listen on the socket: $!\n";
 my $WNOHANG = 1;

@@ -1,5 +1,5 @@
-# Renders the R Markdown document CARREL_ENTRY, or its site, into result/: what readers get, without the sources.
-# result/.entry names the first page.
+# Renders the R Markdown document CARREL_ENTRY, or its site, into result/ without the sources.
+# result/.entry names the start page.
 result <- file.path(Sys.getenv("TMPDIR"), "result")
 
 site <- function(generator) {

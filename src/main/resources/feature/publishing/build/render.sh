@@ -15,7 +15,7 @@ notebook)
     python3 -m nbconvert --execute --ExecutePreprocessor.kernel_name=python3 --to html --output-dir "$result" "./$CARREL_ENTRY"
     ;;
 quarto)
-    # only a project has a directory for its output
+    # Only a project has an output directory.
     [ -e _quarto.yml ] || [ -e _quarto.yaml ] || printf 'project:\n  render: ["%s"]\n' "$CARREL_ENTRY" >_quarto.yml
     quarto render --output-dir _carrel
     cp -R _carrel/. "$result"

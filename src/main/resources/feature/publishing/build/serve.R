@@ -1,11 +1,11 @@
-# Serves what is in the working directory on a socket: Rscript serve.R plumber | quarto SOCKET
+# Serves the app in the working directory on a socket: Rscript serve.R plumber | quarto SOCKET
 local({
   kind <- commandArgs(TRUE)[1]
   socket <- commandArgs(TRUE)[2]
-  # for its user, and for the group of its directory, which is the gateway's
+  # Allow the session's user and the directory's group, which is the gateway's.
   mask <- strtoi("007", 8L)
 
-  # Who opens an API that has no first page is led to its documentation.
+  # An API without a start page redirects to its documentation.
   with_first_page <- function(api) list(
     onHeaders = api$onHeaders,
     onWSOpen = api$onWSOpen,
@@ -15,7 +15,7 @@ local({
       list(status = 302L, headers = list(Location = "__docs__/"), body = "")
     })
 
-  # plumber mounts its documentation and runs its hooks only on its way to a port.
+  # plumber mounts its documentation and runs its hooks only when it is about to listen on a port.
   plumber <- function() {
     utils::assignInNamespace("runServer", ns = "httpuv", function(host, port, app, ...) {
       httpuv::startPipeServer(socket, mask, with_first_page(app))

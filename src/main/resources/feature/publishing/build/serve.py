@@ -1,7 +1,7 @@
 """Serves the app in the working directory on a socket: python3 serve.py KIND SOCKET PREFIX
 
-CARREL_ENTRY is a file or a module, perhaps with `:object` behind it. The gateway takes the session's prefix off each
-path, and names it in X-Forwarded-Prefix.
+CARREL_ENTRY is a file or a module, optionally followed by `:object`. The gateway removes the session's prefix from
+each path and sends it in X-Forwarded-Prefix.
 """
 
 from __future__ import annotations
@@ -65,7 +65,7 @@ def wsgi(app):
 
 
 def path_holds_root():
-    """As ASGI says it; Starlette before 0.33 wants it without."""
+    """ASGI requires the prefix in the path, but Starlette before 0.33 expects the path without it."""
     try:
         return tuple(map(int, importlib.metadata.version("starlette").split(".")[:2])) >= (0, 33)
     except importlib.metadata.PackageNotFoundError:
@@ -86,7 +86,7 @@ def asgi(app):
                 scope["raw_path"] = root + scope["raw_path"]
         await app(scope, receive, send)
 
-    # nobody but the gateway reaches the socket
+    # Only the gateway can reach the socket.
     uvicorn.run(forwarded, uds=SOCKET, forwarded_allow_ips="*", access_log=False)
 
 
@@ -164,7 +164,7 @@ def marimo() -> None:
 
 def streamlit():
     address = "unix://" + SOCKET
-    # Its newer server takes no socket by the settings, and on a port the session would have no network.
+    # The newer server has no setting for a socket, and a session that listens on a port would have no network.
     if importlib.util.find_spec("streamlit.web.server.routes") is None:
         from streamlit.web.server.starlette import starlette_server
 
@@ -235,7 +235,7 @@ def voila():
 
 
 def main():
-    # for its user, and for the group of its directory, which is the gateway's
+    # Allow the session's user and the directory's group, which is the gateway's.
     os.umask(0o007)
     sys.path[0] = os.getcwd()
     sys.argv = [script()]

@@ -1,17 +1,17 @@
-// The log of one build of a published app, line by line while it runs.
+// Shows the live log of a published app's build.
 import { get, Trouble } from "./api.js";
 import { fill, h } from "./dom.js";
 import { said } from "./said.js";
 import { at, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Deployment as the API shows one */
+/** @typedef {Record<string, any>} Deployment a REST resource */
 
 const WAIT_SECONDS = 5;
 const AGAIN_MS = 3000;
 
 /**
- * @param {string} app its resource
- * @param {() => void} ended is called when a build that was seen running is over
+ * @param {string} app the app's REST path
+ * @param {() => void} ended called when a running build finishes
  */
 export function buildLog(app, ended) {
   const heading = h("h2", { id: "build", tabindex: "-1" });
@@ -40,7 +40,7 @@ export function buildLog(app, ended) {
 
   /**
    * @param {Deployment} deployment
-   * @param {number} turn it ends when another is shown
+   * @param {number} turn stops the polling when another build is shown
    */
   async function read({ id, state }, turn) {
     for (let first = 0; turn === turns; ) {

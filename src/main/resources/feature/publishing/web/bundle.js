@@ -1,25 +1,25 @@
-// What somebody has chosen to publish, as the bundle that a client would send: its files, and a manifest that says
-// what kind of app they are.
+// Turns the selected files into the bundle that a publishing client would send: the files, and a manifest that states
+// the kind of app.
 import { t } from "./words.js";
 
 /**
  * @typedef {object} Bundle
  * @property {Map<string, Blob>} files by their paths
- * @property {File} [archive] it was packed already
+ * @property {File} [archive] set if the user selected an archive
  * @property {string} kind `appmode` of its manifest; empty for an archive
- * @property {string} name that might be the app's
+ * @property {string} name a suggested name for the app
  */
 
 const MANIFEST = "manifest.json";
 const ARCHIVE = /\.(tar\.gz|tgz)$/i;
-/** Hidden files hold histories and passwords; the others are made anew, or belong to this computer. */
+/** Hidden files may contain histories and passwords. The others are regenerated or specific to this computer. */
 const LEFT_OUT = /(^|\/)(\.|__pycache__\/)|^(renv|rsconnect|venv|packrat\/(lib[^/]*|src))\//;
 const FRONT_MATTER_MOST = 65536; // bytes
 
 /**
  * @param {File[]} chosen single files, or those of one folder
  * @return {Promise<Bundle>}
- * @throws {Error} with a sentence for who chose them
+ * @throws {Error} with a message for the user
  */
 export async function bundleOf(chosen) {
   const [first] = chosen;
@@ -28,7 +28,7 @@ export async function bundleOf(chosen) {
   const own = await json(all, MANIFEST);
   /** @type {Map<string, Blob>} */
   const files = new Map([...all].filter(([path]) => !LEFT_OUT.test(path) || own?.files?.[path]));
-  // web pages have a file of that name too
+  // Websites may have an unrelated file with this name.
   const manifest = own?.metadata?.appmode ? own : { version: 1, platform: (await json(all, "renv.lock"))?.R?.Version, metadata: await metadataOf(files) };
   if (manifest !== own) files.set(MANIFEST, new Blob([JSON.stringify(manifest)]));
   return { files, kind: manifest.metadata.appmode, name: first.webkitRelativePath.split("/")[0] };

@@ -1,5 +1,5 @@
-// A dialog by which a published app is changed. Its user says who they are before it opens: a provider leads away from
-// the page for that, and what was typed or chosen would be lost.
+// A dialog that changes a published app. The user re-authenticates before it opens, because a redirect to an identity
+// provider would discard the form's content.
 import { facts } from "./api.js";
 import { proven } from "./confirm.js";
 import { dialog } from "./dialogs.js";
@@ -8,7 +8,7 @@ import { t } from "./words.js";
 
 /**
  * @template T
- * @param {() => Promise<T>} work that needs a fresh proof
+ * @param {() => Promise<T>} work requires re-authentication
  */
 export function asSelf(work) {
   return proven(facts().me.user, work);
@@ -30,8 +30,8 @@ export function field(id, label, input, hint) {
  * @param {string} title
  * @param {string} verb
  * @param {any[]} fields
- * @param {(signal: AbortSignal) => Promise<unknown>} save is told when the dialog is left; what it throws is shown there
- * @return {Promise<void>} when the dialog is closed
+ * @param {(signal: AbortSignal) => Promise<unknown>} save is signaled when the dialog closes; its errors are shown in the dialog
+ * @return {Promise<void>} resolves when the dialog closes
  */
 export async function formDialog(title, verb, fields, save) {
   if (!(await asSelf(async () => true))) return;
@@ -40,7 +40,7 @@ export async function formDialog(title, verb, fields, save) {
   const yes = h("button.primary", { type: "submit" }, verb);
   const form = h("form", {}, fields, problem, h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.cancel")), yes));
   const box = dialog(title, form);
-  // what was wrong with a file says nothing of the next one
+  // The previous error does not apply to the new input.
   form.onchange = (/** @type {Event} */ { target }) => {
     if (target instanceof HTMLInputElement && target.type === "file") problem.textContent = "";
   };

@@ -1,11 +1,11 @@
-// The published apps that somebody manages, and the ways to publish another.
+// Lists the published apps that the user manages, and explains how to publish another.
 import { facts, list } from "./api.js";
 import { fill, h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
 import { audienceOf } from "./publishedlabels.js";
 import { ago, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Summary as the API shows it */
+/** @typedef {Record<string, any>} Summary a REST resource */
 
 const COLUMNS = ["app", "live", "audience", "owners", "changed"];
 const { me, mayPublish } = facts();
@@ -16,7 +16,7 @@ const shown = h("section", { "aria-labelledby": "title" });
 main.append(h("div.row.between", {}, h("h1", { id: "title" }, t("published.title")), mayPublish && h("button.primary", { type: "button", onclick: () => upload().catch(say) }, t("upload.app"))), shown);
 await load().catch(say);
 main.append(mayPublish ? clients() : h("p.soft", {}, t("published.may-not")));
-// who has published with a client comes back to look
+// The user may have published from another program meanwhile.
 document.addEventListener("visibilitychange", () => document.hidden || load().catch(say));
 
 async function load() {

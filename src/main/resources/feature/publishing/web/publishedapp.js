@@ -9,7 +9,7 @@ import { appUse, linkField } from "./appactivity.js";
 import { buildsOf, versionTable } from "./versions.js";
 import { n, t } from "./words.js";
 
-/** @typedef {Record<string, any>} App as the API shows it */
+/** @typedef {Record<string, any>} App a REST resource */
 
 const LOOK_EVERY_MS = 10000;
 const { me, guid, pathMode, mayPublish } = facts();
@@ -31,7 +31,7 @@ main.append(h("p", {}, h("a", { href: "/published" }, t("published.title"))), he
 setInterval(() => document.hidden || look(), LOOK_EVERY_MS);
 document.addEventListener("visibilitychange", () => document.hidden || look());
 
-/** Done when the page shows how things stand, also where a later look has overtaken this one. */
+/** Resolves when the page is up to date, even if a later request has superseded this one. */
 async function look() {
   newestLook = load(++looks);
   for (let awaited; awaited !== newestLook; ) await (awaited = newestLook);
@@ -45,22 +45,22 @@ async function load(turn) {
     if (turn === looks) show({ ...app, sessions });
     online(true);
   } catch (trouble) {
-    // it is deleted, or has other owners now
+    // The app was deleted or has other owners now.
     if (trouble instanceof Trouble && trouble.status === 404) location.replace("/published");
     else online(false);
   }
 }
 
-/** @param {() => Promise<unknown>} work after which the page shows how things stand */
+/** @param {() => Promise<unknown>} work the page is refreshed after it */
 async function act(work) {
   const section = document.activeElement?.closest("section");
   await work().catch((trouble) => toast(trouble.message, "bad"));
   await look();
-  // the button has gone with what it did
+  // The action has removed the focused button.
   if (document.activeElement === document.body) section?.querySelector("h2")?.focus();
 }
 
-/** @param {() => Promise<unknown>} work that needs a fresh proof */
+/** @param {() => Promise<unknown>} work requires re-authentication */
 async function asSelf(work) {
   return (await import("./form.js")).asSelf(work);
 }
@@ -71,9 +71,9 @@ function forms() {
 
 /**
  * @param {string} tag
- * @param {string} key of its words
+ * @param {string} key the message key
  * @param {() => Promise<unknown>} work
- * @param {string} [subject] where several have the same words
+ * @param {string} [subject] distinguishes buttons with the same label
  */
 function button(tag, key, work, subject) {
   return mayPublish && h(tag, { type: "button", "aria-label": subject && `${t(key)}: ${subject}`, onclick: () => act(work) }, t(key));
@@ -81,7 +81,7 @@ function button(tag, key, work, subject) {
 
 /**
  * @param {string} id
- * @param {string} key of its words
+ * @param {string} key the message key
  * @param {any} [action]
  */
 function heading(id, key, action) {
@@ -90,7 +90,7 @@ function heading(id, key, action) {
 
 /** @param {App} app */
 function show(app) {
-  // who puts code or secrets into it can read those it has
+  // A user who can change the app's code or secrets can also read its existing secrets.
   const isOwner = app.permissions.owners.includes(me.user);
   nameTab(app.title);
   fill(head, headOf(app));

@@ -4,7 +4,7 @@ import { h } from "./dom.js";
 import { field, formDialog } from "./form.js";
 import { t } from "./words.js";
 
-/** @typedef {Record<string, any>} App as the API shows it */
+/** @typedef {Record<string, any>} App a REST resource */
 
 const TITLE_MOST = 1024;
 const MAX_DESCRIPTION_LENGTH = 300;
@@ -39,7 +39,7 @@ export async function audienceForm({ guid, permissions }) {
     field("audience-owners", t("audience.owners"), owners, t("audience.owners-hint")),
   ];
   const people = (/** @type {HTMLInputElement} */ input) => input.value.toLowerCase().split(/[\s,;]+/).filter(Boolean);
-  // a directory calls a group "cn=stats,ou=groups" or "Domain Users"
+  // Directory groups have names such as "cn=stats,ou=groups" or "Domain Users".
   const groupNames = () => groups.value.split(/,(?!\w+=)/).map((/** @type {string} */ name) => name.trim()).filter(Boolean);
   return formDialog(t("audience.title"), t("published.save"), fields, async () => {
     // This only warns once, because a directory's group is unknown until one of its members has signed in.
@@ -52,11 +52,11 @@ export async function audienceForm({ guid, permissions }) {
 
 /**
  * @param {App} app
- * @param {string} [known] whose value is replaced
+ * @param {string} [known] the secret to replace
  */
 export function secretForm({ guid }, known) {
   const name = h("input", { ...AS_TYPED, required: true, pattern: "[A-Za-z_][A-Za-z0-9_]*", maxlength: 100, value: known });
-  // no field for passwords: a key may have several lines, and a browser would offer to keep it
+  // This is not a password field, because a key may have several lines and browsers would offer to save it.
   const value = h("textarea", { ...AS_TYPED, required: true, rows: 3 });
   const fields = [!known && field("secret-name", t("secret.name"), name, t("secret.name-hint")), field("secret-value", t("secret.value"), value, t("secret.value-hint"))];
   return formDialog(known ? t("secret.replace-title", { name: known }) : t("secret.add"), t("published.save"), fields, () => post(`/published/${guid}/variables`, { set: { [name.value]: value.value } }));

@@ -1,4 +1,4 @@
-// What several parts say of a published app.
+// Labels for the kind and the audience of a published app.
 import { has, t } from "./words.js";
 
 /** @param {string} mode `appmode` of a manifest */

@@ -1,4 +1,4 @@
-// Files as one tar.gz. Source: POSIX.1-2017, pax, "ustar Interchange Format" and "pax Extended Header".
+// Packs files into a tar.gz. Source: POSIX.1-2017, pax, "ustar Interchange Format" and "pax Extended Header".
 
 const BLOCK = 512;
 const NAME_MOST = 100; // bytes in a header

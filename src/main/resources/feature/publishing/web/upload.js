@@ -10,8 +10,8 @@ import { bytes, n, t } from "./words.js";
 const NAME_MOST = 64;
 
 /**
- * @param {{ guid: string, live?: number }} [app] without one, a new app is made
- * @return {Promise<string | undefined>} the app's GUID when its build has begun
+ * @param {{ guid: string, live?: number }} [app] omitted to create a new app
+ * @return {Promise<string | undefined>} the app's GUID, once its build has started
  */
 export async function uploadForm(app) {
   const choice = chooser((suggested) => (name.value ||= suggested.slice(0, NAME_MOST)));
@@ -24,7 +24,7 @@ export async function uploadForm(app) {
     doing.textContent = words;
     return (/** @type {number} */ part) => (bar.value = part);
   };
-  // a new one stays the same at the next attempt, once it has a version
+  // A retry reuses a new app that already has a version.
   let guid = app?.guid;
   let isEmpty = !app;
   let isBegun = false;
@@ -81,7 +81,7 @@ function chooser(suggest) {
 }
 
 /**
- * `fetch` tells nothing of how far a body has come.
+ * `fetch` does not report upload progress.
  * @param {string} url
  * @param {Blob} archive
  * @param {(part: number) => void} progress

@@ -1,17 +1,17 @@
-// The versions of a published app, and what can be done with each.
+// Lists the versions of a published app, with their actions.
 import { h } from "./dom.js";
 import { kindOf } from "./publishedlabels.js";
 import { at, bytes, t } from "./words.js";
 
-/** @typedef {Record<string, any>} Info as the API shows it */
-/** @typedef {{ deploy?: (number: number, preview: boolean) => void, showBuild: (deployment: Info) => void }} Acts `deploy` for who may */
+/** @typedef {Record<string, any>} Info a REST resource */
+/** @typedef {{ deploy?: (number: number, preview: boolean) => void, showBuild: (deployment: Info) => void }} Acts `deploy` is set if the user may deploy */
 
 const COLUMNS = ["version", "state", "by", "content", "acts"];
 /** @type {Record<string, string>} */
 const LOOKS = { live: "ready", ready: "ended", uploaded: "ended", building: "starting", failed: "lost" };
 
 /**
- * Going back builds nothing, and has no log.
+ * A rollback has no build, and therefore no log.
  * @param {Info} app
  * @return {Info[]} the newest first
  */

@@ -1,4 +1,4 @@
-// Everybody who may sign in, for administrators: adding them, alone or by a class list, and letting them in or out.
+// The users page, where administrators add, import, enable and disable users.
 import { facts, list, me as askMe, post, remove } from "./api.js";
 import { proven } from "./confirm.js";
 import { dialog } from "./dialogs.js";
@@ -15,7 +15,7 @@ nameTab(t("people.title"));
 
 const COLUMNS = ["user", "state", "from", "groups", "seen", "acts"];
 const CHIPS = { active: "ready", invited: "reserved", disabled: "ended" };
-/** more would only slow the page down: whoever looks for somebody types a name */
+/** More rows would slow the page down, and the search finds the rest. */
 const SHOWN_MOST = 200;
 
 const rows = h("tbody");
@@ -90,9 +90,9 @@ function acts(one) {
 }
 
 /**
- * Does it after a question for the password where one is wanted, and shows what came of it.
+ * Runs an action, after re-authentication if necessary, and shows the result.
  * @param {() => Promise<any>} work
- * @return {Promise<any>} the answer; undefined when there is none
+ * @return {Promise<any>} the response, or undefined if there is none
  */
 async function change(work) {
   try {
@@ -137,7 +137,7 @@ function ask(title, verb, fields, then) {
   const box = dialog(title, form);
   form.onsubmit = (event) => {
     event.preventDefault();
-    // first, or the next dialog would give the focus back to a field of this one
+    // Close first, or the next dialog would return the focus to a field of this one.
     box.close();
     then(new FormData(form));
   };
@@ -197,7 +197,7 @@ function inviteAgain() {
   });
 }
 
-/** Those that were made for the group that stands in the form. */
+/** Revokes the links of the group that is entered in the form. */
 async function endLinks(/** @type {{ target: HTMLButtonElement }} */ { target }) {
   const group = /** @type {HTMLInputElement} */ (target.form?.elements.namedItem("group"));
   if (!group.reportValidity()) return;
@@ -209,7 +209,7 @@ async function endLinks(/** @type {{ target: HTMLButtonElement }} */ { target })
   }
 }
 
-/** Its script is fetched when the first list is to be read. */
+/** The import script is loaded on first use. */
 async function importList() {
   const { choose } = await import("./roster.js");
   choose({ mail, change, ask, field, groupsOf, links });
@@ -231,7 +231,7 @@ function links(title, lines, hint, action) {
   close.onclick = () => box.close();
   copy.onclick = async () => {
     area.select();
-    // without encryption browsers give no clipboard: what is selected can be copied by hand
+    // The clipboard requires HTTPS. The user can still copy the selected text.
     await navigator.clipboard?.writeText(area.value).then(() => toast(t("people.copied")), () => {});
   };
 }

@@ -9,7 +9,7 @@ import { n, t, userName } from "./words.js";
 /** @typedef {{ line: number, user?: string, name?: string, groups: string[], what: string, why?: string, note?: string, link?: string, mailed: boolean }} Line */
 /** @typedef {{ items: Line[], guessed?: string, headerLine?: number, columns?: { title: string, readAs: string[] }[], invited?: number, unsent?: number }} Roster */
 
-/** What the page of users lends. @typedef {{ mail: boolean, change: Function, ask: Function, field: Function, groupsOf: Function, links: Function }} Page */
+/** The functions that the users page provides. @typedef {{ mail: boolean, change: Function, ask: Function, field: Function, groupsOf: Function, links: Function }} Page */
 
 /** Rows that are skipped or have a note are always shown. */
 const MAX_ORDINARY_ROWS = 300;

@@ -1,12 +1,12 @@
-"""Opens a session of Linux-PAM and becomes a command in it, with the same pid. A child waits until that has ended and
-closes the session, as systemd's (sd-pam) does for a unit with PAMName=.
+"""Opens a Linux-PAM session and executes a command in it, with the same pid. A child process closes the session when
+the command exits, as systemd's (sd-pam) does for a unit with PAMName=.
 
-Arguments: service, account, its first group, its home, files by which a process joins the control groups that hold the
-limits (colons between). Standard input: the command, a zero byte behind each word; the word PAM stands where the
-variables that modules have set are wanted, which may not count before root has been given up.
+Arguments: service, account, primary group, home directory, and the colon-separated files for joining the control
+groups that enforce the limits. Standard input: the command, with a zero byte after each argument. The argument PAM
+is replaced with the variables that modules have set, which must not take effect until root is dropped.
 
-Sources: pam_start(3), pam_conv(3), pam_setcred(3), pam_open_session(3), pidfd_open(2); the numbers stand in
-_pam_types.h. Runs with Python 3.6 and nothing but its standard library.
+Sources: pam_start(3), pam_conv(3), pam_setcred(3), pam_open_session(3), pidfd_open(2); the constants are from
+_pam_types.h. Needs only Python 3.6 and its standard library.
 """
 import ctypes
 import os
@@ -51,7 +51,7 @@ said = []
 
 
 def converse(count, messages, responses, _):
-    """Nobody is there to answer, but what modules say is kept."""
+    """Records the modules' messages. No user is present to answer prompts."""
     for i in range(count):
         message = messages[i].contents
         if message.style not in (ERROR_MSG, TEXT_INFO):
@@ -78,10 +78,10 @@ class Session:
 
     def open(self):
         code = libpam.pam_acct_mgmt(self.handle, 0)
-        # who signs in elsewhere has no use for the password that is to be changed
+        # An expired password is irrelevant to a user who signs in elsewhere.
         if code not in (SUCCESS, NEW_AUTHTOK_REQD):
             self.refuse(code)
-        # a service without lines for auth is given those of `other`, which refuse this on many machines
+        # A service without auth lines inherits those of `other`, which reject this call on many machines.
         libpam.pam_setcred(self.handle, ESTABLISH_CRED)
         code = libpam.pam_open_session(self.handle, 0)
         if code != SUCCESS:
@@ -108,8 +108,8 @@ class Session:
 
 
 def stay():
-    """A process that remains where the limits hold: pam_systemd takes this one elsewhere, and systemd ends a scope that
-    is empty."""
+    """Leaves a process in the scope that has the limits. pam_systemd moves the current process elsewhere, and systemd
+    removes an empty scope."""
     waits, goes = os.pipe()
     pid = os.fork()
     if pid == 0:
@@ -120,12 +120,12 @@ def stay():
 
 
 def close_after(session, leader):
-    """In a process of its own, which signals to the command's group or terminal don't reach."""
+    """Runs in a separate process, which signals to the command's group or terminal do not reach."""
     os.setsid()
     for ignored in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
         signal.signal(ignored, signal.SIG_IGN)
     libc.prctl(15, b"carrel-pam")  # PR_SET_NAME
-    os.dup2(1, 2)  # a start is over when nobody holds its standard error
+    os.dup2(1, 2)  # The launcher waits until every process has closed standard error.
     select.select([leader], [], [])
     session.close()
 
@@ -136,7 +136,7 @@ def main(service, account, group, home, limits):
     leader = libc.syscall(PIDFD_OPEN, os.getpid(), 0)
     if leader < 0:
         sys.exit("PAM sessions require Linux 5.3 or later; remove sessions.pam-service from the settings")
-    os.initgroups(account, int(group))  # before pam_setcred, which may add some
+    os.initgroups(account, int(group))  # before pam_setcred, which may add groups
     session = Session(service, account)
     stays, goes = stay()
     session.open()
@@ -153,12 +153,12 @@ def main(service, account, group, home, limits):
             with open(group, "w") as joined:
                 joined.write(str(os.getpid()))
         except OSError:
-            pass  # without limits, as it was
+            pass  # The process continues without limits.
     os.close(goes)
     os.waitpid(stays, 0)
     at = command.index(b"PAM")
     command[at : at + 1] = session.variables()
-    for ignored in (signal.SIGPIPE, signal.SIGXFSZ):  # by Python, and so by all that it becomes
+    for ignored in (signal.SIGPIPE, signal.SIGXFSZ):  # The command would inherit that Python ignores these.
         signal.signal(ignored, signal.SIG_DFL)
     os.execvp(command[0], command)
 

@@ -1,13 +1,13 @@
-# An R Markdown document as an app, by rmarkdown's own way (ShinyDriver). A document that is rendered before anybody comes
-# (runtime: shiny_prerendered) is written beside itself. Where its reader may not write, it is shown from a directory of the
-# session's own that leads to all else.
+# Runs an R Markdown document as an app (ShinyDriver). A prerendered document (runtime: shiny_prerendered) writes its
+# output next to its source. If that directory is read-only, the document runs in a private directory with links to the
+# other files.
 
-# @param directory of the document, or of several
-# @param ...       for shiny::runApp
+# @param directory contains one or more documents
+# @param ...       passed to shiny::runApp
 run <- function(directory, ...) {
-  directory <- normalizePath(directory) # rmarkdown finds no document below a link
+  directory <- normalizePath(directory) # rmarkdown does not find documents below a symbolic link.
   if (file.access(directory, 2) != 0 && any(prerendered(directory))) directory <- beside(directory, file.path(tempdir(), "app"))
-  first <- Sys.getenv("CARREL_ENTRY") # of a published one
+  first <- Sys.getenv("CARREL_ENTRY") # set for a published document
   rmarkdown::run(NULL, directory, default_file = if (nzchar(first)) first, auto_reload = FALSE,
     shiny_args = list(...), render_args = list(envir = globalenv()))
 }
@@ -20,7 +20,7 @@ prerendered <- function(directory) {
   }, NA)
 }
 
-# What rendering writes is copied, the rest is linked to.
+# Copies the files that rendering overwrites, and links to all others.
 beside <- function(directory, own) {
   dir.create(own)
   names <- list.files(directory, all.files = TRUE, no.. = TRUE)

@@ -1,5 +1,5 @@
-# Asks a warm parent for the R of this session, carries its output to the session's log, and ends as it ends. Where there
-# is no such R, this becomes the ordinary start. Arguments: the parent's fifo, the ordinary command.
+# Asks a warm parent to fork this session's R process, copies its output to the session's log, and exits with its
+# status. If the fork fails, this script runs the normal command. Arguments: the parent's FIFO, the normal command.
 use strict; use Fcntl;
 my ($requests, @ordinary) = @ARGV;
 my $patience = 10;
@@ -15,9 +15,9 @@ my $wait = ''; vec($wait, fileno($said), 1) = 1;
 select($wait, undef, undef, $patience) > 0 or ordinary("the parent process did not respond within $patience s");
 sysread($said, my $answer, 100);
 my ($pid) = $answer =~ /^pid (\d+)/ or ordinary("the parent process could not fork");
-$SIG{INT} = $SIG{TERM} = $SIG{HUP} = $SIG{QUIT} = 'IGNORE'; # they are for R, which gets them too
-my $status = 137; # killed: it said nothing
-my $end = syscall(434, $pid + 0, 0); # pidfd_open: can be read when the process has ended
+$SIG{INT} = $SIG{TERM} = $SIG{HUP} = $SIG{QUIT} = 'IGNORE'; # These signals are meant for R, which also receives them.
+my $status = 137; # R was killed before it reported a status.
+my $end = syscall(434, $pid + 0, 0); # pidfd_open: becomes readable when the process exits
 my $gone = $end < 0 && !-e "/proc/$pid";
 fcntl($said, F_SETFL, O_NONBLOCK);
 until ($gone) {

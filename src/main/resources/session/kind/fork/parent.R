@@ -1,17 +1,17 @@
-# The warm parent of a Shiny app: loads the app once, looks whether that can be forked, then forks an R for each session
-# that asks (child.pl). See docs/adr/0030-forked-shiny-sessions.md.
+# The warm parent of a Shiny app. It loads the app once, checks that forking is safe, and then forks an R process for
+# each session (child.pl). See docs/adr/0030-forked-shiny-sessions.md.
 #
-# Two things R has no words for are asked of the C library itself: a session of its own (setsid), and a file that takes
-# the place of the closed standard output (creat; the file is there, so its mode means nothing).
+# R lacks two functions, so they are called in the C library: setsid starts a process session, and creat replaces the
+# closed standard output. The file already exists, so creat ignores the mode.
 
 REFUSED <- 75L # the status of a parent that must not fork; EX_TEMPFAIL of sysexits.h
 MOST_NAMED <- 3
 MOST_ENVIRON <- 2^18
 COMPILE_AFTER <- 5 # seconds
 
-# @param directory of the app
-# @param requests  a fifo that is made here; a line for each session: a process, and two of its pipes
-# @param ready     gets one line when it may be asked
+# @param directory the app's directory
+# @param requests  the FIFO to create; each session writes one line with a process ID and two pipes
+# @param ready     receives one line when the parent accepts requests
 parent <- function(directory, requests, ready) {
   force(list(directory, requests, ready))
   Sys.unsetenv(c("CARREL_PARENT", "CARREL_READY"))
@@ -25,17 +25,17 @@ parent <- function(directory, requests, ready) {
   options(carrel.before.run = function() refuse("app.R calls runApp() instead of ending with shinyApp()"))
   app <- load_app(directory)
   options(carrel.before.run = NULL)
-  for (generation in 1:2) gc() # what is old isn't touched by a child's small collections, so it stays shared
+  for (generation in 1:2) gc() # A child's minor collections skip old objects, so their memory stays shared.
   why <- more(before, held())
   if (length(why) > 0) refuse(why)
   jit <- compiler::enableJIT(-1L)
-  # a child that finds this one closed makes one of its own, where it may leave what it wants and remove it when it ends
+  # A child that cannot use this directory creates its own, which it can safely delete when it exits.
   Sys.chmod(tempdir(), "0500")
   asked <- fifo(requests, "w+", blocking = TRUE)
   say("ready", ready)
   repeat {
     words <- strsplit(readLines(asked, 1L), " ", fixed = TRUE)
-    if (length(words) == 0) next # a child's end interrupts the reading
+    if (length(words) == 0) next # The read is interrupted when a child exits.
     forked <- tryCatch(parallel:::mcfork(estranged = TRUE), error = function(e) message("could not fork: ", conditionMessage(e)))
     if (is.null(forked)) try(tell(words[[1]], "no"), silent = TRUE)
     if (inherits(forked, "masterProcess")) {
@@ -50,8 +50,8 @@ refuse <- function(reasons) {
   quit(save = "no", status = REFUSED)
 }
 
-# R reads a function of a package when it is first used. Those that every start uses are read here once; all of shiny would
-# double the parent.
+# R loads a package's functions lazily. Only those that every start needs are preloaded, because loading all of shiny
+# would double the parent's size.
 read_functions <- function() {
   for (package in c("httpuv", "later", "promises", "R6")) touch(asNamespace(package))
   touch(asNamespace("shiny"), START)
@@ -69,8 +69,8 @@ touch <- function(namespace, names = ls(namespace, all.names = TRUE)) {
     if (exists(name, namespace, inherits = FALSE) && !bindingIsActive(name, namespace)) get(name, namespace)
 }
 
-# Shiny's own way to load a directory, and what runApp would do at its start where that loads something. The page is asked
-# for as Carrel does before it calls a session ready: that reads ui.R, and makes style sheets that take long.
+# Loads the app as Shiny and runApp would. It also requests the page, as Carrel's readiness check does, because that
+# reads ui.R and compiles style sheets, which is slow.
 load_app <- function(directory) {
   app <- shiny::shinyAppDir(directory)
   if (any(tolower(list.files(directory)) == "server.r")) {
@@ -78,7 +78,7 @@ load_app <- function(directory) {
     app$onStart <- function() setwd(directory)
     app$serverFuncSource()
   }
-  description <- file.path(directory, "DESCRIPTION") # runApp reads it of a directory only
+  description <- file.path(directory, "DESCRIPTION") # runApp reads this only when it is given a directory.
   if (file.exists(description) && identical(read.dcf(description, "DisplayMode")[[1]], "Showcase"))
     app$options$display.mode <- "showcase"
   request <- list(REQUEST_METHOD = "GET", PATH_INFO = "/", QUERY_STRING = "", HTTP_HOST = "localhost")
@@ -93,7 +93,7 @@ c_library <- function() {
   sapply(c("setsid", "creat", "pipe"), getNativeSymbolInfo, library, simplify = FALSE)
 }
 
-# @return what a process was started with, by name
+# @return the initial environment variables of a process, by name
 environ <- function(pid) {
   bytes <- readBin(file.path("/proc", pid, "environ"), "raw", MOST_ENVIRON)
   bytes[bytes == 0] <- as.raw(1)
@@ -102,14 +102,14 @@ environ <- function(pid) {
   stats::setNames(substring(texts, at + 1), substring(texts, 1, at - 1))
 }
 
-# What a fork would tear: files that are open, by number, and threads, which no child has.
+# Lists the resources that a fork would break: open file descriptors and threads.
 held <- function() {
   numbers <- list.files("/proc/self/fd")
   files <- stats::setNames(Sys.readlink(file.path("/proc/self/fd", numbers)), numbers)
   list(files = files[!is.na(files) & nzchar(files)], threads = length(list.files("/proc/self/task")))
 }
 
-# @return in words, what is held now and wasn't before
+# @return a description of the resources that were acquired in between
 more <- function(before, now) {
   files <- now$files[!paste(names(now$files), now$files) %in% paste(names(before$files), before$files)]
   files <- files[!files %in% c("/dev/null", "/dev/urandom", "/dev/random")]
@@ -122,17 +122,17 @@ more <- function(before, now) {
   )
 }
 
-# To child.pl. Whoever isn't there any more can't be told, and that is an error.
+# Sends a message to child.pl. Fails if that process has exited.
 tell <- function(asker, ...) say(paste(...), file.path("/proc", asker[1], "fd", asker[3]))
 
-# A line into a pipe, in one write.
+# Writes a line to a pipe in a single write.
 say <- function(line, path) {
   pipe <- file(path, "w", raw = TRUE)
   on.exit(close(pipe))
   writeLines(line, pipe)
 }
 
-# The R of one session. What fails before it has told its pid leaves the session to start the ordinary way.
+# Runs one session's R process. If it fails before reporting its pid, the session starts without a fork.
 child <- function(asker, app, begun, calls, jit) {
   status <- 1L
   tryCatch({
@@ -141,7 +141,7 @@ child <- function(asker, app, begun, calls, jit) {
     mark(mine[["CARREL_SESSION"]])
     own_pipes(calls)
     speak(file.path("/proc", asker[1], "fd", asker[2]), calls)
-    # what the app has set while it was loaded stays
+    # Keep the values that the app set while loading.
     changed <- mine[is.na(begun[names(mine)]) | mine != begun[names(mine)]]
     do.call(Sys.setenv, as.list(changed))
     tempdir(check = TRUE)
@@ -150,7 +150,7 @@ child <- function(asker, app, begun, calls, jit) {
     if (is.environment(globals)) globals$ownSeed <- NULL
     app <- in_working_copy(compiled_later(app, jit))
     tell(asker, "pid", Sys.getpid())
-    reg.finalizer(environment(), function(...) tell(asker, "status", 0), onexit = TRUE) # it was left by quit()
+    reg.finalizer(environment(), function(...) tell(asker, "status", 0), onexit = TRUE) # The app called quit().
     shiny::runApp(app, port = structure(Sys.getenv("CARREL_SOCKET"), mask = strtoi(Sys.getenv("CARREL_UMASK"), 8L)),
       launch.browser = FALSE)
     status <- 0L
@@ -170,8 +170,8 @@ in_working_copy <- function(app) {
   app
 }
 
-# A forked R compiles nothing. That makes its start quick and keeps pages shared, and is wrong for an app that computes: so
-# it is taken back when somebody has come, and has seen the page.
+# A forked R has its JIT compiler disabled, which speeds up the start and keeps memory shared. That slows down
+# computations, so the compiler is enabled again after a user has loaded the page.
 compiled_later <- function(app, jit) {
   server <- app$serverFuncSource
   asked <- FALSE
@@ -183,8 +183,8 @@ compiled_later <- function(app, jit) {
   app
 }
 
-# By its marker a process is known as its session's (launch/process/Members): the environment it was started with, which
-# the kernel reads from its memory. Both names are of one length.
+# The launcher recognizes a session's processes by a marker in their initial environment, which the kernel reads from
+# process memory. The old and the new marker have the same length.
 mark <- function(session) {
   bytes <- readBin("/proc/self/environ", "raw", MOST_ENVIRON)
   name <- charToRaw("CARREL_SESSION=")
@@ -198,13 +198,13 @@ mark <- function(session) {
   if (length(grepRaw(paste0("CARREL_SESSION=", session), now, fixed = TRUE)) == 0) stop("could not set CARREL_SESSION in the forked process")
 }
 
-# Pipes by which packages wake their own process (later has two) would wake its siblings. New files get the lowest free
-# numbers: so while these are replaced, no other number below them may be free.
+# Some packages wake their own process through pipes (later has two), and inherited pipes would also wake sibling
+# processes. New files get the lowest free descriptor, so no lower one may be free while the pipes are replaced.
 own_pipes <- function(calls) {
   files <- held()$files
   numbers <- as.integer(names(files))
   pairs <- lapply(split(numbers, files), sort)
-  pairs <- pairs[startsWith(names(pairs), "pipe:") & lengths(pairs) == 2] # who holds one end doesn't wake itself
+  pairs <- pairs[startsWith(names(pairs), "pipe:") & lengths(pairs) == 2] # A wake-up pipe has both ends in this process.
   if (length(pairs) == 0) return()
   pairs <- pairs[order(vapply(pairs, min, 1L))]
   free <- setdiff(seq_len(max(unlist(pairs))), numbers)
@@ -214,10 +214,10 @@ own_pipes <- function(calls) {
   if (length(free) > 0) parallel:::closeFD(free)
 }
 
-# One that is there, for writing.
+# Opens an existing file for writing.
 open_file <- function(path, calls) .C(calls$creat, c(charToRaw(path), as.raw(0)), raw(8))
 
-# Standard output and error, also those of C code and of programs it starts.
+# Redirects standard output and error, including those of C code and child processes.
 speak <- function(path, calls) {
   parallel:::closeFD(1:2)
   for (number in 1:2) open_file(path, calls)

@@ -1,4 +1,4 @@
-# Starts the R of a warm parent, and answers on a socket as soon as that may be asked. Ends with it, with its status.
+# Starts the R process of a warm parent, responds on a socket once R is ready, and exits with R's status.
 # Arguments: socket, command.
 use strict; use Socket;
 my ($path, @command) = @ARGV;
@@ -6,9 +6,9 @@ pipe(my $ready, my $say) or die "pipe: $!";
 $ENV{CARREL_READY} = "/proc/$$/fd/" . fileno($say);
 my $r = fork(); die "fork: $!" unless defined $r;
 if (!$r) { exec {$command[0]} @command; exit 127 }
-$SIG{INT} = $SIG{TERM} = sub { kill 'KILL', $r }; # it has nothing to save
+$SIG{INT} = $SIG{TERM} = sub { kill 'KILL', $r }; # The parent has no state to save.
 sub over { waitpid($r, 0); exit($? & 127 ? 128 + ($? & 127) : $? >> 8) }
-my $end = syscall(434, $r + 0, 0); # pidfd_open: can be read when the process has ended
+my $end = syscall(434, $r + 0, 0); # pidfd_open: becomes readable when the process exits
 my $watched = ''; vec($watched, $end, 1) = 1 if $end >= 0;
 sub await { my ($file) = @_;
   while (1) {

@@ -1,19 +1,19 @@
-# Puts a link (link.R) between Shiny and its pages: in front of Shiny's own handlers, which then get a socket that
-# outlives its connections. They are reached through Shiny's handler manager, which it doesn't export: so everything
-# used is looked at first, and an app on a Shiny of another shape works as it always did and says so once.
-# Known to work: see the table of versions in docs/guide/apps.md.
+# Inserts a link (link.R) between Shiny and its pages, so that Shiny's handlers get a socket that survives reconnects.
+# This needs Shiny's handler manager, which is not exported, so its structure is checked first. With an incompatible
+# Shiny, the app runs without a link and logs that once. docs/guide/apps.md lists the tested versions.
 
-MARK <- "?carrel-link=1" # the query of a page's dial; the gateway knows it too
+MARK <- "?carrel-link=1" # the query string of a link's connection; the gateway uses it too
 SCRIPT <- "/carrel-link.js"
-SHOWS_PAGES <- "/carrel-mirror" # asked by the agent: viewers are held to looking here
+SHOWS_PAGES <- "/carrel-mirror" # lets the agent check that view-only access is enforced
 NOT_FOUND <- paste0("This app has no page at this address.\n\n",
   "If your link contains the parameter `to`, Carrel has used its value as a path inside the app.\n",
   "To pass `to` to the app instead, add `whole-query: true` to the app's carrel.yaml, or add `&carrel-to=` to the link.\n")
 UPLOADS_KEPT <- 256
 MOST_ERROR <- 500 # characters of an error's message
 
-# @param directory holds link.js
-# @param window    seconds, @param keep bytes: see new_links
+# @param directory contains link.js
+# @param window    in seconds; see new_links
+# @param keep      in bytes; see new_links
 hook <- function(directory, window, keep) {
   install <- function(...) tryCatch({
     manager <- manager_of(asNamespace("shiny"))
@@ -25,7 +25,7 @@ hook <- function(directory, window, keep) {
   invisible()
 }
 
-# @return its text, and its digest as what browsers may keep it by
+# @return the script's text, and its digest for browser caching
 read_script <- function(path) list(
   text = paste(readLines(path, encoding = "UTF-8"), collapse = "\n"),
   digest = unname(tools::md5sum(path))
@@ -33,7 +33,7 @@ read_script <- function(path) list(
 
 log_line <- function(line) message("carrel link: ", line)
 
-# @return shiny's handler manager, or a text that says what is missing of it
+# @return Shiny's handler manager, or a message that says which part is missing
 manager_of <- function(shiny) {
   if (!is.function(shiny$httpResponse)) return("shiny has no httpResponse")
   manager <- shiny$handlerManager
@@ -52,11 +52,11 @@ put_in_front <- function(manager, script, window, keep) {
   links <- new_links(window, keep, serve = manager$wsHandlers$invoke, log = log_line, has_seats = nzchar(Sys.getenv("CARREL_LINK_SEATS")))
   said <- FALSE
   manager$addWSHandler(key = "carrel-link", function(ws) {
-    # what serve hands on comes by here again
+    # A socket that serve passes to Shiny reaches this handler again.
     if (inherits(ws, "carrel_link_socket")) return(NULL)
     linked <- identical(ws$request$QUERY_STRING, MARK)
     if (role_of(ws$request) == "view" && !(linked && is_socket(ws))) {
-      try(ws$close()) # nothing here would hold them to looking
+      try(ws$close()) # View-only access cannot be enforced here.
       return(TRUE)
     }
     if (!linked) return(NULL)
@@ -65,7 +65,7 @@ put_in_front <- function(manager, script, window, keep) {
       said <<- TRUE
       return(NULL)
     }
-    ws$request$QUERY_STRING <- "" # the app sees what it always saw
+    ws$request$QUERY_STRING <- "" # The app sees the same request as without a link.
     accept(links, ws)
   })
   uploads <- new_uploads()
@@ -78,10 +78,10 @@ put_in_front <- function(manager, script, window, keep) {
   })
 }
 
-# What a page passes through is in small functions. R compiles one of about fifty calls and names when it is called for
-# the second time, which takes 50 ms of a start or of a user's first page. Source: R_CheckJIT in R's eval.c.
+# Keep the functions that handle a page small. R compiles a function of about fifty calls and names on its second call,
+# which adds 50 ms to a start or to a user's first page. Source: R_CheckJIT in R's eval.c.
 
-# @return NULL where the app is to answer
+# @return NULL if the app should handle the request
 own_answer <- function(req, script) {
   if (identical(req$PATH_INFO, SHOWS_PAGES)) return(response(204L, "text/plain", ""))
   if (role_of(req) == "view" && !only_looks(req)) return(response(403L, "text/plain", "You have view-only access to this session."))
@@ -103,7 +103,7 @@ only_looks <- function(req) {
   if (grepl("/session/[0-9a-f]+/", req$PATH_INFO)) grepl("^/session/[0-9a-f]+/(dataobj|file)/", req$PATH_INFO) else reads(req)
 }
 
-# @return NULL where nothing is added to it: then Shiny asks its own handlers
+# @return NULL if the response needs no change, so that Shiny calls its own handlers
 apps_answer <- function(req, manager, uploads, script) {
   path <- req$PATH_INFO
   if (startsWith(path, "/session/"))
@@ -120,12 +120,12 @@ or_not_found <- function(answer, req) {
 }
 
 pass_on <- function(req, manager) {
-  req$CARREL_LINK <- TRUE # so that our handler lets it pass
+  req$CARREL_LINK <- TRUE # This makes our handler skip the request.
   manager$handlers$invoke(req)
 }
 
-# Shiny tells a socket no reason when an observer's error closes it; but the call that has the error is under way then.
-# @return NULL when it is closed for another reason
+# Shiny gives no reason when an observer's error closes a socket, but the error is still on the call stack.
+# @return NULL if the socket is closed for another reason
 unhandled_error <- function() {
   calls <- sys.calls()
   for (depth in seq_along(calls)) {
@@ -135,7 +135,7 @@ unhandled_error <- function() {
   NULL
 }
 
-# Why a page ends, in R's own words where its reader may have them. The bar knows them by their beginning.
+# Returns why a page ends, with R's error message if the user may see it. The toolbar recognizes the prefix.
 failure <- function(link, error, otherwise) {
   hidden <- isTRUE(getOption("shiny.sanitize.errors")) && !inherits(error, "shiny.custom.error")
   if (!inherits(error, "error") || !link$reads_errors || hidden) return(otherwise)
@@ -143,14 +143,14 @@ failure <- function(link, error, otherwise) {
   paste("error:", substr(gsub("[[:cntrl:]]+", " ", words), 1, MOST_ERROR))
 }
 
-# An app without an icon of its own has the portal's.
+# An app without an icon uses the portal's icon.
 or_our_icon <- function(answer) {
   if (promises::is.promising(answer)) return(promises::then(answer, or_our_icon))
   if (!is.null(answer)) return(answer)
   response(302L, "text/plain", "", list(Location = ".carrel/web/favicon.svg"))
 }
 
-# The sliders of Debian 12's shiny ask for a script that it has under another name.
+# In Debian 12's shiny, sliders request a script that is installed under another name.
 with_strftime <- function(page) {
   at <- grepRaw("strftime-[0-9.]+/strftime-min[.]js", page)
   has <- function(name) nzchar(system.file("www/shared/strftime", name, package = "shiny"))
@@ -164,13 +164,13 @@ is_socket <- function(ws) {
     all(vapply(c("onMessage", "onClose", "send", "close"), function(name) is.function(ws[[name]]), TRUE))
 }
 
-# A page may lie deeper than the app's root, and the root below a prefix that isn't known here: so it is relative.
+# The URL is relative, because the page may be below the app's root and the root's prefix is unknown here.
 script_tag <- function(path, script) {
   depth <- lengths(regmatches(path, gregexpr("/", path, fixed = TRUE))) - 1
   paste0("<script src=\"", strrep("../", depth), substring(SCRIPT, 2), "?v=", script$digest, "\"></script>")
 }
 
-# The answer, with our script at the end of its head when it is a page of Shiny's.
+# Adds our script to the end of the head if the response is a Shiny page.
 linked <- function(answer, tag) {
   if (promises::is.promising(answer)) return(promises::then(answer, function(answer) linked(answer, tag)))
   if (!inherits(answer, "httpResponse") || !identical(as.integer(answer$status), 200L)) return(answer)
@@ -198,7 +198,7 @@ text_with_tag <- function(text, tag) {
   page
 }
 
-# @return NULL when it is no page of Shiny's, or has the script
+# @return NULL if this is not a Shiny page, or if it already has the script
 with_tag <- function(page, tag) {
   at <- grepRaw("</head>", page, ignore.case = TRUE)
   if (length(at) == 0 || !lacks_script(page)) return(NULL)
@@ -210,11 +210,11 @@ lacks_script <- function(page) {
   (has("shiny.js") || has("shiny.min.js")) && !has("carrel-link.js")
 }
 
-# An upload whose answer was lost is sent again by the page, with the same id: what arrived whole is not taken twice.
-# One that was cut on its way never gets here, httpuv drops it.
+# The page repeats an upload with the same ID if the response was lost, so a complete upload must be processed only
+# once. httpuv discards interrupted uploads.
 new_uploads <- function() {
   uploads <- new.env(parent = emptyenv())
-  uploads$done <- list() # answers by path and id, oldest first
+  uploads$done <- list() # responses by path and ID, oldest first
   uploads
 }
 

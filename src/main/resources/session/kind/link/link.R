@@ -1,22 +1,22 @@
-# The R end of a link: a WebSocket of a Shiny page that outlives the connections which carry it. Both ends number their
-# messages and keep what the other has not acknowledged; the page dials again after a cut, each says where it stands,
-# the rest is sent once. The wire is in docs/adr/0010-shiny-pages-reconnect.md. Nothing here knows Shiny (shiny.R does),
-# touches R's random numbers, or trusts what comes in.
+# The R end of a link, which is a Shiny page's WebSocket that survives reconnects. Both ends number their messages and
+# keep the unacknowledged ones. After a reconnect, each end reports its position and the other resends the rest.
+# docs/adr/0010-shiny-pages-reconnect.md describes the protocol. This file is independent of Shiny (see link-shiny.R),
+# does not use R's random numbers, and validates all input.
 
 VERSION <- "1"
-ACK_MESSAGES <- 32 # acknowledged after so many messages
-ACK_BYTES <- 256 * 1024 # or so many bytes; else by the page's next ping
-HELLO_SECONDS <- 10 # a connection that has said nothing by then is closed
+ACK_MESSAGES <- 32 # Acknowledge after this many messages,
+ACK_BYTES <- 256 * 1024 # or this many bytes, or at the page's next ping.
+HELLO_SECONDS <- 10 # A connection that has sent nothing by then is closed.
 MOST_HEAD <- 18 # bytes of a letter, a number and a space
-MOST_CONTROL <- 160 # bytes of a frame that is no message
-MOST_LINKS <- 1000 # at once in one R process
-OVERHEAD <- 256 # bytes that R holds for a kept message beside its own
-FLIGHT <- 8 # times what is kept may be under way to a connected page, then it is one that never acknowledges
+MOST_CONTROL <- 160 # bytes of a control frame
+MOST_LINKS <- 1000 # concurrent links in one R process
+OVERHEAD <- 256 # bytes of overhead for each buffered message
+FLIGHT <- 8 # A connected page may leave this multiple of the buffer size unacknowledged.
 
-# @param window seconds in which a page may come back
-# @param keep   bytes kept for a page
-# @param serve  gives a socket to Shiny
-# @param log    takes one line
+# @param window the seconds within which a page may reconnect
+# @param keep   the buffer size for each page, in bytes
+# @param serve  passes a socket to Shiny
+# @param log    logs one line
 # @param has_seats whether several users share this R process
 new_links <- function(window, keep, serve, log, has_seats = FALSE) {
   links <- new.env(parent = emptyenv())
@@ -32,7 +32,7 @@ new_links <- function(window, keep, serve, log, has_seats = FALSE) {
   links
 }
 
-# A WebSocket came that speaks this wire. It belongs to no link before its hello.
+# Accepts a WebSocket that uses this protocol. Its hello message assigns it to a link.
 accept <- function(links, ws) {
   at <- new.env(parent = emptyenv())
   at$ws <- ws
@@ -40,7 +40,7 @@ accept <- function(links, ws) {
   at$over <- FALSE
   ws$onMessage(function(binary, message) heard(links, at, binary, message))
   ws$onClose(function() lost(links, at))
-  # Shiny takes the seconds until the next timer for milliseconds, and wakes that often: none may stay without need.
+  # Shiny mistakes the seconds until the next timer for milliseconds and wakes too often, so cancel unused timers.
   at$cancel_timer <- later::later(function() refuse(links, at, "timed out waiting for the handshake"), HELLO_SECONDS)
   TRUE
 }
@@ -67,13 +67,13 @@ heard <- function(links, at, binary, message) {
   invisible()
 }
 
-# @return NULL when it is longer than any, or not plain ASCII
+# @return NULL if the frame is too long or not plain ASCII
 control_text <- function(bytes) {
   if (length(bytes) == 0 || length(bytes) > MOST_CONTROL || any(bytes < 0x20 | bytes > 0x7e)) return(NULL)
   rawToChar(bytes)
 }
 
-# @return NA when it is no count; 15 digits are exact in a double
+# @return NA if the text is not a count; a double represents 15 digits exactly
 count_of <- function(text) if (grepl("^[0-9]{1,15}$", text)) as.numeric(text) else NA_real_
 
 digits <- function(count) sprintf("%.0f", count)
@@ -90,7 +90,7 @@ hello <- function(links, at, words) {
   refuse(links, at, "invalid handshake")
 }
 
-# The connection is closed with its reason, and so is the link it carries; one it was only tried on stays as it is.
+# Closes the connection and its link with a reason. A link that the connection only tried to resume is unaffected.
 refuse <- function(links, at, why, word = "refused") {
   if (at$over) return(invisible())
   at$over <- TRUE
@@ -111,15 +111,15 @@ begin <- function(links, at) {
   link$id <- random_hex(8)
   link$key <- random_hex(16)
   link$at <- at
-  link$sent <- link$acked <- 0 # the last number sent, and the last the page has
+  link$sent <- link$acked <- 0 # the last number sent, and the last one acknowledged
   link$kept <- new.env(parent = emptyenv()) # frames by number
-  link$sizes <- new.env(parent = emptyenv()) # of all that is not acknowledged
+  link$sizes <- new.env(parent = emptyenv()) # of all unacknowledged messages
   link$kept_bytes <- link$flight <- 0
   link$dropped <- 0 # the highest number that was sent and not kept
   link$received <- 0 # the last number from the page
   link$unsaid <- link$unsaid_bytes <- 0 # received since the last acknowledgement
   link$over <- FALSE
-  link$cancel_window <- function() NULL # in which a page that is away may come back
+  link$cancel_window <- function() NULL # the time within which a disconnected page may reconnect
   link$request <- at$ws$request
   link$role <- role_of(at$ws$request)
   link$reads_errors <- link$role == "owner" && !is.null(at$ws$request$HTTP_X_CARREL_USER) # visitors have no name
@@ -130,8 +130,8 @@ begin <- function(links, at) {
   invisible()
 }
 
-# To the page. While it is away, what can't be kept ends the link; while it is there, that is only let go, and a cut
-# before it has arrived can't be mended: so a page is never worse off than without a link.
+# Sends a message to the page. If the buffer overflows while the page is disconnected, the link ends. If the page is
+# connected, the message is sent unbuffered and is lost only in a disconnect, as it would be without a link.
 give <- function(links, link, message) {
   if (link$over) return(invisible())
   link$sent <- link$sent + 1
@@ -164,7 +164,8 @@ give <- function(links, link, message) {
   invisible()
 }
 
-# The page has everything up to `number`. @return whether that can be
+# Records that the page has received all messages up to `number`.
+# @return whether the number is valid
 acknowledged <- function(links, at, number) {
   link <- at$link
   if (is.na(number) || number > link$sent) {
@@ -189,7 +190,7 @@ heard_message <- function(links, at, binary, bytes) {
   number <- if (is.na(space) || space < 3 || any(head[seq_len(space)] > 0x7e | head[seq_len(space)] == 0)) NA_real_
     else count_of(rawToChar(head[2:(space - 1)]))
   if (is.na(number)) return(refuse(links, at, "invalid frame"))
-  if (number <= link$received) return(invisible()) # sent again, and here already
+  if (number <= link$received) return(invisible()) # Ignore a duplicate.
   if (number > link$received + 1) return(refuse(links, at, "a message is missing"))
   link$received <- number
   link$unsaid <- link$unsaid + 1
@@ -199,12 +200,12 @@ heard_message <- function(links, at, binary, bytes) {
     tell(at, "a", number)
   }
   payload <- if (space < length(bytes)) bytes[(space + 1):length(bytes)] else raw(0)
-  if (!binary) payload <- tryCatch(rawToChar(payload), error = function(e) payload) # a zero byte: Shiny refuses it
+  if (!binary) payload <- tryCatch(rawToChar(payload), error = function(e) payload) # Shiny rejects a zero byte.
   from_page(links, link, binary, payload)
   invisible()
 }
 
-# The connection is gone, perhaps not the page.
+# The connection has closed, but the page may reconnect.
 lost <- function(links, at) {
   if (at$over) return(invisible())
   at$over <- TRUE
@@ -212,7 +213,7 @@ lost <- function(links, at) {
   link <- at$link
   if (is.null(link) || link$over) return(invisible())
   link$at <- NULL
-  # it never proved that it has the key, so it can't come back
+  # The page never confirmed its key, so it cannot reconnect.
   if (link$received == 0) return(end(links, link, "the page disconnected before it sent its first message"))
   link$cut_since <- Sys.time()
   link$cancel_window <- later::later(function() {
@@ -238,7 +239,7 @@ resume <- function(links, at, id, key, received) {
   old <- link$at
   link$at <- at
   at$link <- link
-  if (!is.null(old)) { # half dead: it never said that it ended
+  if (!is.null(old)) { # The old connection is half-open.
     old$over <- TRUE
     try(old$ws$close(), silent = TRUE)
   }
@@ -274,7 +275,7 @@ end <- function(links, link, why, quiet = FALSE) {
   invisible()
 }
 
-# From the system's source, never from R's: the app's random numbers must not change by our doing.
+# Uses the system's random source, because using R's would change the app's random numbers.
 random_hex <- function(bytes) {
   source <- file("/dev/urandom", "rb", raw = TRUE)
   on.exit(close(source))
@@ -283,7 +284,7 @@ random_hex <- function(bytes) {
   paste(as.character(got), collapse = "")
 }
 
-# In a time that doesn't tell where they differ.
+# Compares in constant time.
 same <- function(one, other) {
   one <- charToRaw(one)
   other <- charToRaw(other)

@@ -1,5 +1,5 @@
-# Stands in the place of a published app's .Rprofile, and runs all of that but what activates renv or packrat: the
-# packages are installed, and those would look for them elsewhere.
+# Replaces a published app's .Rprofile. It runs the original except for the activation of renv or packrat, which would
+# look for the installed packages in the wrong place.
 if (file.exists(".Rprofile")) local({
   activates <- "renv/activate[.]R|packrat/init[.]R|\"(renv|packrat)\", *\"(activate|init)[.]R\"|renv::(activate|load|autoload)|packrat::on"
   without <- function(code) {
