@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
+import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.RawRequest;
 
 /// An HTTP/1.1 connection or an HTTP/2 stream, as seen by the code that handles its requests. That code reads and
@@ -24,6 +25,19 @@ interface GatewayClient {
 
     /// Returns the request that is being handled.
     RawRequest request();
+
+    /// Parses the head of the current request into the given object, and returns that object.
+    RawRequest parseInto(RawRequest into) throws BadMessageException;
+
+    /// Parses a request that was accepted earlier but not retained.
+    default RawRequest parseAgain() {
+        try {
+            return parseInto(loop().newRequest());
+        } catch (BadMessageException impossible) {
+            throw new IllegalStateException(
+                    "internal error: could not parse request headers that were accepted earlier", impossible);
+        }
+    }
 
     /// Assigns the current request to the exchange.
     void startExchange(Exchange exchange);

@@ -26,11 +26,11 @@ public final class BackgroundWorkloads {
 
     private static final Logger log = LoggerFactory.getLogger(BackgroundWorkloads.class);
 
-    private final Launcher launcher;
+    private final LocalLauncher launcher;
     private final Path markerDirectory;
     private final Path run;
 
-    private BackgroundWorkloads(Launcher launcher, Path markerDirectory, Path run) {
+    private BackgroundWorkloads(LocalLauncher launcher, Path markerDirectory, Path run) {
         this.launcher = launcher;
         this.markerDirectory = markerDirectory;
         this.run = run;
@@ -40,7 +40,7 @@ public final class BackgroundWorkloads {
     /// would treat them as unknown sessions.
     /// @param markerDirectory the directory for the marker files of running workloads, which is created if missing
     /// @param run the parent directory of the sockets
-    public static BackgroundWorkloads open(Launcher launcher, Path markerDirectory, Path run) throws IOException {
+    public static BackgroundWorkloads open(LocalLauncher launcher, Path markerDirectory, Path run) throws IOException {
         BackgroundWorkloads workloads =
                 new BackgroundWorkloads(launcher, Files.createDirectories(markerDirectory), run);
         workloads.removeLeftovers();

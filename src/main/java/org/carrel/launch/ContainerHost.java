@@ -10,7 +10,7 @@ import org.carrel.domain.user.Owner;
 
 /// The privileged host operations that a container launcher needs. They create session directories that belong to the
 /// sessions' users, and connect to the container engine.
-public interface ContainerHost {
+public interface ContainerHost extends UserHomes {
     /// Creates the session's directory with its `tmp` directory and the given files, and the session's socket
     /// directory. Also creates the user's home if it is missing.
     /// @param keepsFiles whether the session requires the user's home
@@ -20,10 +20,7 @@ public interface ContainerHost {
     RunAs createDirectories(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
             throws LaunchException, InterruptedException;
 
-    /// Waits until the user's home is accessible; see `Launcher.awaitHome`.
-    void awaitHome(Owner user) throws LaunchException, InterruptedException;
-
-    /// Atomically replaces one of the session's startup files; see `Launcher.replaceFile`.
+    /// Atomically replaces one of the session's startup files; see `StartupFiles.replaceFile`.
     void replaceFile(SessionId id, String name, String text) throws IOException;
 
     /// Returns the path of the session's directory, which may not exist yet.

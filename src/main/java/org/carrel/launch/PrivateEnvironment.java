@@ -21,7 +21,7 @@ public final class PrivateEnvironment {
     private PrivateEnvironment() {}
 
     /// @param secrets additional variables. Variables with the same name in the specification take precedence
-    /// @param sessionDirectory the session's directory; see `Launcher.directory`
+    /// @param sessionDirectory the session's directory; see `LocalLauncher.directory`
     public static LaunchSpec wrap(LaunchSpec spec, Map<String, SecretValue> secrets, Path sessionDirectory) {
         Map<String, String> variables = new TreeMap<>();
         secrets.forEach((name, secret) -> variables.put(name, secret.value()));

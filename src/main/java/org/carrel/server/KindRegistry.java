@@ -14,6 +14,8 @@ import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
+import org.carrel.launch.AppImages;
+import org.carrel.launch.AttachedServer;
 import org.carrel.launch.Launcher;
 import org.carrel.session.kind.JupyterDriver;
 import org.carrel.session.kind.KindDriver;
@@ -77,18 +79,14 @@ public final class KindRegistry {
     public Optional<String> findProblem(App app, List<Launcher> launchers) {
         Optional<Launcher> appLauncher =
                 launchers.stream().filter(launcher -> launcher.supports(app)).findFirst();
-        App reached = appLauncher.isPresent() && app.attachment().isPresent()
-                ? app.attachedTo(app.attachment()
-                        .get()
-                        .at(appLauncher
-                                .get()
-                                .resolveEndpoint(app.attachment().get().server())))
-                : app;
-        Optional<String> attachProblem =
-                appLauncher.filter(Launcher::attaches).flatMap(launcher -> launcher.problem(app));
-        return attachProblem
-                .or(() -> findProblem(reached))
-                .or(() -> appLauncher.flatMap(launcher -> launcher.problem(app)));
+        Optional<AttachedServer> server = appLauncher.flatMap(it -> it.capability(AttachedServer.class));
+        if (server.isPresent()) {
+            var attachment = app.attachment().orElseThrow();
+            App reached = app.attachedTo(attachment.at(server.get().resolveEndpoint(attachment.server())));
+            return server.get().problem(app).or(() -> findProblem(reached));
+        }
+        Optional<AppImages> images = appLauncher.flatMap(it -> it.capability(AppImages.class));
+        return findProblem(app).or(() -> images.flatMap(it -> it.problem(app)));
     }
 
     /// Performs the checks of `findProblem`, followed by a trial run that may take several seconds.

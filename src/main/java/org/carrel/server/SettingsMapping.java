@@ -17,13 +17,13 @@ import org.carrel.domain.route.Addresses;
 import org.carrel.gateway.GatewayLimits;
 import org.carrel.gateway.GatewaySettings;
 import org.carrel.gateway.tls.ListenerCertificate;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.session.agent.AgentSettings;
 import org.carrel.session.agent.SessionLogArchive;
 
 /// Derives the configuration of the server's components from the settings.
 public record SettingsMapping(Settings settings) {
-    AgentSettings agent(Launcher launcher) {
+    AgentSettings agent(ProcessLauncher launcher) {
         AgentSettings defaults = AgentSettings.of(
                 settings.node().name(),
                 ProgramVersion.current().toString(),

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Defines the tests that every local launcher must pass, using real programs and signals.
-public abstract class LauncherContract {
+public abstract class LauncherContract<L extends LocalLauncher> {
     protected static final UserId ADA = new UserId("ada");
     protected static final UserId BEN = new UserId("ben");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -34,12 +34,12 @@ public abstract class LauncherContract {
     @TempDir
     protected Path temporary;
 
-    protected Launcher launcher;
+    protected L launcher;
     protected final Map<SessionId, Handle> launched = new HashMap<>();
 
     /// Opens a launcher on directories below `temporary`. A test may open several launchers there, one after
     /// another.
-    protected abstract Launcher open() throws Exception;
+    protected abstract L open() throws Exception;
 
     /// Returns the directory for the session's socket.
     protected abstract Path sockets(SessionId id);

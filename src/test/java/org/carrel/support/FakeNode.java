@@ -21,6 +21,7 @@ import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.backup.service.BackupService;
+import org.carrel.feature.fronts.service.FrontConnectionList;
 import org.carrel.feature.fronts.service.NodeConnections;
 import org.carrel.feature.homes.service.HomeService;
 import org.carrel.feature.homes.service.ReplicaService;
@@ -33,7 +34,6 @@ import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.session.ServiceStatus;
 import org.carrel.session.WrittenFiles;
-import org.carrel.session.agent.FrontConnectionList;
 import org.carrel.session.sharing.SharingAnswer;
 
 /// A node whose methods all fail as if the node were unreachable. A test overrides the methods that it needs.

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.carrel.base.http.BufferedFeed;
 import org.carrel.base.http.Feed;
-import org.carrel.base.http.LatestFeed;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
@@ -24,7 +24,7 @@ public final class ViewPublisher implements Views, AutoCloseable {
     /// refused.
     public static final int MAX_FOLLOWERS = 10_000;
 
-    private final Set<LatestFeed<View>> followers = ConcurrentHashMap.newKeySet();
+    private final Set<BufferedFeed<View>> followers = ConcurrentHashMap.newKeySet();
     private final Map<Owner, List<OwnersFeed>> feedsByOwner = new ConcurrentHashMap<>();
     private final AtomicInteger ownerFeedCount = new AtomicInteger();
     private volatile View current = View.EMPTY;
@@ -38,10 +38,10 @@ public final class ViewPublisher implements Views, AutoCloseable {
     public void publish(View view) {
         View before = current;
         current = view;
-        for (LatestFeed<View> follower : followers) follower.offer(view);
+        for (BufferedFeed<View> follower : followers) follower.replace(view);
         if (feedsByOwner.isEmpty()) return;
         for (Owner owner : affectedOwners(before, view))
-            for (OwnersFeed feed : feedsByOwner.getOrDefault(owner, List.of())) feed.woken.offer(view);
+            for (OwnersFeed feed : feedsByOwner.getOrDefault(owner, List.of())) feed.woken.replace(view);
     }
 
     private Set<Owner> affectedOwners(View before, View view) {
@@ -57,8 +57,8 @@ public final class ViewPublisher implements Views, AutoCloseable {
     /// @return the feed, which has already ended if there are too many readers or this publisher is closed
     @Override
     public Feed<View> follow() {
-        LatestFeed<View>[] self = newArray();
-        LatestFeed<View> feed = new LatestFeed<>(() -> followers.remove(self[0]));
+        BufferedFeed<View>[] self = newArray();
+        BufferedFeed<View> feed = new BufferedFeed<>(() -> followers.remove(self[0]));
         self[0] = feed;
         if (isFull()) {
             feed.close();
@@ -66,7 +66,7 @@ public final class ViewPublisher implements Views, AutoCloseable {
         }
         followers.add(feed);
         // Register the feed first, so that a concurrently published view is delivered twice instead of being missed.
-        feed.offer(current);
+        feed.replace(current);
         if (closed) feed.close();
         return feed;
     }
@@ -81,7 +81,7 @@ public final class ViewPublisher implements Views, AutoCloseable {
                 owner,
                 List.of(feed),
                 (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
-        feed.woken.offer(current);
+        feed.woken.replace(current);
         if (closed) feed.close();
         return feed;
     }
@@ -93,7 +93,7 @@ public final class ViewPublisher implements Views, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        for (LatestFeed<View> follower : followers) follower.close();
+        for (BufferedFeed<View> follower : followers) follower.close();
         for (List<OwnersFeed> feeds : feedsByOwner.values()) feeds.forEach(OwnersFeed::close);
     }
 
@@ -101,7 +101,7 @@ public final class ViewPublisher implements Views, AutoCloseable {
     /// unless the reader has already received that view.
     private final class OwnersFeed implements Feed<View> {
         private final Owner owner;
-        private final LatestFeed<View> woken = new LatestFeed<>(this::leave);
+        private final BufferedFeed<View> woken = new BufferedFeed<>(this::leave);
         private @Nullable View lastDelivered;
 
         OwnersFeed(Owner owner) {
@@ -138,7 +138,7 @@ public final class ViewPublisher implements Views, AutoCloseable {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
-    private static LatestFeed<View>[] newArray() {
-        return new LatestFeed[1];
+    private static BufferedFeed<View>[] newArray() {
+        return new BufferedFeed[1];
     }
 }

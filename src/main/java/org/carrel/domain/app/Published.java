@@ -1,5 +1,6 @@
 package org.carrel.domain.app;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -13,5 +14,13 @@ public record Published(String guid, String release, Map<String, SecretValue> se
 
     public Published {
         secrets = Map.copyOf(secrets);
+    }
+
+    /// Adds the variable that Posit Connect sets for R's config package, unless the publisher has set it. Source: that
+    /// package's vignette "Using config with Posit Connect".
+    public static Map<String, SecretValue> withDefaults(Map<String, SecretValue> values) {
+        Map<String, SecretValue> all = new HashMap<>(values);
+        all.putIfAbsent("R_CONFIG_ACTIVE", new SecretValue("rsconnect"));
+        return all;
     }
 }

@@ -70,7 +70,7 @@ public final class BackupFeature implements Feature {
                 node.settings,
                 node.configuration.path(),
                 node.apps.configured,
-                node.apps.processLauncher.homes(),
+                Optional.of(node.apps.processLauncher.homes()),
                 node.extensions.require(LedgerSnapshots.class));
         node.extensions.provide(BackupService.class, node.closer.add(new NodeBackup(source)));
 

@@ -8,7 +8,10 @@ import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.transport.FrontTunnels;
 import org.carrel.feature.fronts.cli.RserveCommand;
 import org.carrel.feature.fronts.cli.TunnelCommand;
+import org.carrel.feature.fronts.service.ChildProcessGauge;
+import org.carrel.feature.fronts.service.ChildProcessSupervisor;
 import org.carrel.feature.fronts.service.ConnectionCalls;
+import org.carrel.feature.fronts.service.FrontConnectionList;
 import org.carrel.feature.fronts.service.FrontMetrics;
 import org.carrel.feature.fronts.service.Fronts;
 import org.carrel.feature.fronts.service.NodeConnections;
@@ -20,9 +23,6 @@ import org.carrel.server.NodeContext;
 import org.carrel.server.OpenConnections;
 import org.carrel.server.RunningNode;
 import org.carrel.server.metrics.Metrics;
-import org.carrel.session.agent.ChildProcessGauge;
-import org.carrel.session.agent.ChildProcessSupervisor;
-import org.carrel.session.agent.FrontConnectionList;
 
 /// Opens TCP ports for services that do not use HTTP, such as Rserve, and balances connections across their replicas.
 public final class FrontsFeature implements Feature {
@@ -46,8 +46,8 @@ public final class FrontsFeature implements Feature {
     private static void start(NodeContext node, RunningNode running) {
         ClusterServices cluster = running.cluster();
         Metrics metrics = running.sessions().metrics;
-        ChildProcessSupervisor children = node.closer.add(
-                running.sessions().agent.superviseChildren(cluster.connectionLimiters.clients()::bySocketInode));
+        ChildProcessSupervisor children = node.closer.add(new ChildProcessSupervisor(
+                running.sessions().agent, node.apps.catalog(), cluster.connectionLimiters.clients()::bySocketInode));
         FrontMetrics.bind(metrics, children);
         Fronts fronts = new Fronts(
                 node.apps.catalog(),

@@ -120,7 +120,7 @@ public final class HomesFeature implements Feature {
         for (Session session : running.sessions().agent.current().sessions().values())
             if (session.state().isLive()) homes.recordStart(session.key());
         HomeService service = node.closer.add(new LocalHomeService(
-                homes, launcher.homes().orElseThrow(), launcher.copies(), cluster.views, cluster.nodes, node.time));
+                homes, launcher.homes(), launcher.copies(), cluster.views, cluster.nodes, node.time));
         Optional<ReplicaLimits> limits = node.settings.of(ReplicaSettings.SECTION);
         Optional<ReplicaService> replicas = Optional.empty();
         if (limits.isPresent() && cluster.trust().isPresent() && cluster.roles().contains(Role.AGENT))
@@ -141,7 +141,7 @@ public final class HomesFeature implements Feature {
             NodeContext node, ClusterServices cluster, LocalHomes homes, ReplicaLimits limits) {
         NodeId id = cluster.trust().orElseThrow().node();
         StoredCopies copies = node.apps.processLauncher.copies();
-        ReplicaFiles files = node.apps.processLauncher.replicas().orElseThrow();
+        ReplicaFiles files = node.apps.processLauncher.replicas();
         LocalReplicaService replicas = node.closer.add(new LocalReplicaService(
                 homes, id, copies, files, StateDirectory.HOME.in(node.settings), limits, cluster.views, node.time));
         Replicator replicator = node.closer.add(

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Container.Pull;
+import org.carrel.launch.AppImages.ProgressListener;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.Launcher.ProgressListener;
 import org.carrel.launch.docker.RegistryLogins.Login;
 
 /// Looks up images in the container engine, and pulls them according to each app's pull policy.

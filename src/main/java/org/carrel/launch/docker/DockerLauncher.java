@@ -18,15 +18,17 @@ import org.carrel.domain.app.Container.Volume;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.Owner;
+import org.carrel.launch.AppImages;
 import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ContainerSpec;
 import org.carrel.launch.ContainerSpec.Mount;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.LocalLauncher;
+import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.PortRelay;
+import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// other session, mounted at the same paths in the container. It therefore listens on its Unix socket, and no port is
 /// published. The engine's list of containers with Carrel's labels is the launcher's only state, and it survives a
 /// restart of Carrel.
-public final class DockerLauncher implements Launcher {
+public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppImages {
     static final String NAME = "docker";
 
     private static final Logger log = LoggerFactory.getLogger(DockerLauncher.class);
@@ -115,11 +117,6 @@ public final class DockerLauncher implements Launcher {
     @Override
     public Optional<String> contentVersion(App app) {
         return app.launching().container().flatMap(container -> images.idOf(container.image()));
-    }
-
-    @Override
-    public void awaitHome(Owner user) throws LaunchException, InterruptedException {
-        host.awaitHome(user);
     }
 
     @Override
@@ -331,17 +328,17 @@ public final class DockerLauncher implements Launcher {
         return host.directory(id);
     }
 
+    @Override
+    public Path sockets(SessionId id) {
+        return host.sockets(id);
+    }
+
     /// Copies new output from the engine to the log before returning its path.
     @Override
     public Path log(SessionId id) {
         Path file = host.log(id);
         logs.update(id, file);
         return file;
-    }
-
-    @Override
-    public String isolation() {
-        return "each session runs in its own container, as the user who owns the session";
     }
 
     /// Reports a workload as alive while the engine is unreachable, because containers can outlive the engine.
@@ -487,6 +484,9 @@ public final class DockerLauncher implements Launcher {
         logs.forget(id);
     }
 
+    /// Containers mount the homes of the host.
     @Override
-    public void close() {}
+    public <T> Optional<T> capability(Class<T> type) {
+        return type == UserHomes.class ? Optional.of(type.cast(host)) : LocalLauncher.super.capability(type);
+    }
 }

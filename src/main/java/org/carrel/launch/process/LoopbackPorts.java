@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.carrel.launch.Launcher.Listener;
+import org.carrel.launch.LocalProcesses.Listener;
 
 /// Determines who is listening on a loopback port. According to proc(5), each line of `/proc/net/tcp` contains the
 /// address and port in hexadecimal, the state (`0A` means listening), the uid and the socket's inode.

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
@@ -22,7 +23,8 @@ import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.LocalLauncher;
+import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.storage.HomeFiles;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// Runs sessions as detached local processes. Each session is led by a shim that records its exit status, and is found
 /// again through its `SessionLeader`. Sessions outlive Carrel however it exits, and do not receive Ctrl-C from Carrel's
 /// terminal.
-public final class ProcessLauncher implements Launcher, ForkingServers, ContainerHost {
+public final class ProcessLauncher implements LocalLauncher, LocalProcesses, ForkingServers, ContainerHost {
     private static final Logger log = LoggerFactory.getLogger(ProcessLauncher.class);
 
     /// A shell reports death by a signal as this value plus the signal number.
@@ -100,14 +102,12 @@ public final class ProcessLauncher implements Launcher, ForkingServers, Containe
         return new ProcWatch(time, processControl);
     }
 
-    @Override
-    public Optional<HomeFiles> homes() {
-        return Optional.of(processControl.userFiles());
+    public HomeFiles homes() {
+        return processControl.userFiles();
     }
 
-    @Override
-    public Optional<ReplicaFiles> replicas() {
-        return Optional.of(processControl.userFiles());
+    public ReplicaFiles replicas() {
+        return processControl.userFiles();
     }
 
     public StoredCopies copies() {
@@ -129,8 +129,8 @@ public final class ProcessLauncher implements Launcher, ForkingServers, Containe
     }
 
     @Override
-    public Optional<Path> home(Owner user) {
-        return Optional.of(directories.homes().resolve(user.value()));
+    public Path home(Owner user) {
+        return directories.homes().resolve(user.value());
     }
 
     @Override
@@ -141,11 +141,6 @@ public final class ProcessLauncher implements Launcher, ForkingServers, Containe
     @Override
     public List<String> hungFiles() throws IOException {
         return processControl.userFiles().hungFiles();
-    }
-
-    @Override
-    public Optional<ForkingServers> forks() {
-        return Optional.of(this);
     }
 
     /// Listing connections needs no privileges, so this method does not use the starter.
@@ -180,6 +175,11 @@ public final class ProcessLauncher implements Launcher, ForkingServers, Containe
     @Override
     public String name() {
         return SessionLeader.LAUNCHER;
+    }
+
+    @Override
+    public boolean supports(App app) {
+        return app.attachment().isEmpty() && !app.runsInContainer();
     }
 
     @Override
@@ -265,6 +265,7 @@ public final class ProcessLauncher implements Launcher, ForkingServers, Containe
         return processControl.engine();
     }
 
+    /// A pid alone is never trusted: the pid, the start time and the boot ID must all match. A zombie counts as dead.
     @Override
     public WorkloadStatus status(Handle handle) {
         SessionLeader identity = SessionLeader.of(handle);
@@ -326,7 +327,7 @@ public final class ProcessLauncher implements Launcher, ForkingServers, Containe
         processControl.forget(id);
     }
 
-    @Override
+    /// Returns a sentence that describes how users' sessions are isolated from each other.
     public String isolation() {
         return processControl.hasSeparateUids()
                 ? "each user's sessions run under a separate system user ID"

@@ -18,9 +18,13 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
+import org.carrel.launch.AttachedServer;
+import org.carrel.launch.GuestSessions;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.LocalProcesses;
+import org.carrel.launch.WorkloadLog;
 import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// process. The server starts that process on the first request and again after it has suspended itself. This launcher
 /// starts nothing, so a handle only needs to identify the account. While no R process runs, the session counts as
 /// suspended.
-public final class RSessionLauncher implements Launcher {
+public final class RSessionLauncher implements Launcher, AttachedServer, GuestSessions, LocalProcesses {
     private static final Logger log = LoggerFactory.getLogger(RSessionLauncher.class);
 
     public static final String NAME = "rsession";
@@ -55,8 +59,14 @@ public final class RSessionLauncher implements Launcher {
     }
 
     @Override
-    public boolean attaches() {
-        return true;
+    public boolean supports(App app) {
+        return app.attachment().isPresent() && !app.runsInContainer();
+    }
+
+    @Override
+    public Location locate(SessionId id, App app, EndpointType type) {
+        Endpoint server = resolveEndpoint(app.attachment().orElseThrow().server());
+        return new Location(SessionDirectory.of(directories, id).directory().toString(), server, server);
     }
 
     @Override
@@ -275,15 +285,10 @@ public final class RSessionLauncher implements Launcher {
                 endpoint.port());
     }
 
+    /// The log is empty, because `rserver` keeps its own log.
     @Override
-    public Path directory(SessionId id) {
-        return SessionDirectory.of(directories, id).directory();
-    }
-
-    /// The returned file does not exist, because `rserver` keeps its own log.
-    @Override
-    public Path log(SessionId id) {
-        return SessionDirectory.of(directories, id).log();
+    public WorkloadLog output(SessionId id) {
+        return WorkloadLog.EMPTY;
     }
 
     @Override
@@ -294,12 +299,4 @@ public final class RSessionLauncher implements Launcher {
 
     @Override
     public void forget(SessionId id) {}
-
-    @Override
-    public String isolation() {
-        return "in RStudio Server, each user's sessions run under that user's own system account";
-    }
-
-    @Override
-    public void close() {}
 }

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import jdk.net.ExtendedSocketOptions;
 import org.carrel.base.Threads;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.AttachedServer;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -189,7 +189,7 @@ final class RserverSocketRelay implements Closeable {
         } catch (IOException e) {
             String reason =
                     e instanceof NoSuchFileException ? "the socket does not exist" : String.valueOf(e.getMessage());
-            byte[] body = (Launcher.SERVER_UNREACHABLE_PREFIX + server + " (" + reason + ")\n")
+            byte[] body = (AttachedServer.SERVER_UNREACHABLE_PREFIX + server + " (" + reason + ")\n")
                     .getBytes(StandardCharsets.UTF_8);
             ByteBuffer response = ByteBuffer.allocate(body.length + 256);
             response.put(

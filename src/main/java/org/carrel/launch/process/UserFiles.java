@@ -10,7 +10,7 @@ import org.carrel.launch.storage.StoredCopies;
 /// The homes on this machine and the replicas of other nodes' homes. They are accessed either directly
 /// (`LocalUserFiles`) or through the privileged starter (`StarterUserFiles`).
 interface UserFiles extends HomeFiles, ReplicaFiles, StoredCopies {
-    /// Waits until the user's home is accessible; see `Launcher.awaitHome`.
+    /// Waits until the user's home is accessible; see `UserHomes.awaitHome`.
     void awaitHome(HomeRequest request) throws LaunchException, InterruptedException;
 
     /// Returns the paths of users' files whose disk or file server is not responding.

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.LocalLauncher;
 import org.carrel.session.WrittenFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gat
     /// are saved. They are written last, when the working copy no longer takes up space.
     void collectAndEmpty(SessionDirectory session, int uid, UserFileDeleter deleter) throws IOException {
         ByteArrayOutputStream names = new ByteArrayOutputStream();
-        if (Files.exists(session.directory().resolve(Launcher.WORKING_COPY_SCRIPT))
+        if (Files.exists(session.directory().resolve(LocalLauncher.WORKING_COPY_SCRIPT))
                 && !Files.exists(session.written())) {
             Content files = to -> run(command(session, WrittenFiles.MAX_FILES, WrittenFiles.MAX_BYTES), uid, to);
             if (!attempt(session, () -> save(session, files)))

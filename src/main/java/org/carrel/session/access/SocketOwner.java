@@ -1,6 +1,9 @@
 package org.carrel.session.access;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -78,5 +81,22 @@ public record SocketOwner(int uid, UserPrincipal user) {
         if (!peer.equals(owner.get().user()))
             throw new ForeignSocketException("the socket belongs to another user (owner: " + peer.getName()
                     + ", expected owner: " + owner.get().user().getName() + ")");
+    }
+
+    /// Connects to a session and verifies who is listening.
+    public static SocketChannel connect(Endpoint endpoint) throws IOException {
+        SocketChannel channel = SocketChannel.open(
+                switch (endpoint) {
+                    case Endpoint.Unix(var socket) -> UnixDomainSocketAddress.of(socket);
+                    case Endpoint.Tcp(var port) -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+                });
+        try {
+            // The injected headers authenticate the session's owner, so they must not be sent to another user's socket.
+            check(endpoint, channel);
+            return channel;
+        } catch (IOException | RuntimeException failure) {
+            channel.close();
+            throw failure;
+        }
     }
 }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.UserStatuses;
@@ -48,6 +47,7 @@ import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.StartupFiles;
 import org.carrel.session.Progress;
 import org.carrel.session.ProgressFeed;
 import org.carrel.session.Reservations;
@@ -58,7 +58,6 @@ import org.carrel.session.StartResult;
 import org.carrel.session.WarmSessionTarget;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission;
-import org.carrel.session.access.FrontClient;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.sharing.SharingAnswer;
 import org.slf4j.Logger;
@@ -158,7 +157,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         kinds.forEach(kind -> byId.put(kind.id(), kind));
         SessionJournal journal = SessionJournal.open(settings.stateDirectory());
         List<Launcher> all = new ArrayList<>(launchers);
-        all.add(new SeatLauncher(journal::directory));
+        all.add(new SeatLauncher());
         this.agentContext = new AgentContext(
                 settings,
                 time,
@@ -168,13 +167,10 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 new DiskSpaceCheck(settings.node(), settings.stateDirectory(), settings.diskReserveBytes()),
                 new FileTimeouts(),
                 new ConcurrentHashMap<>(),
-                this::sendEvent,
-                sessionExtras,
-                users,
-                failpoint);
+                this::sendEvent);
         Instant now = time.instant();
         this.epoch = agentContext.journal().incrementEpoch(agentContext.disk()::recordFailure);
-        SessionAdoption adoption = new SessionAdoption(agentContext);
+        SessionAdoption adoption = new SessionAdoption(agentContext, users);
         NodeRules rules = settings.rules();
         NodeState.Step start =
                 NodeDrain.restore(agentContext, NodeState.adopting(rules, epoch, adoption.adopt(), now), now);
@@ -182,18 +178,21 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.parentSupervisor = new ForkParentSupervisor(agentContext, viewPublisher, appCatalog);
         this.warmSupervisor = new WarmSessionSupervisor(agentContext, viewPublisher, appCatalog, parentSupervisor);
         this.effectRunner = new EffectRunner(
-                agentContext, viewPublisher, appCatalog, startTimes, parentSupervisor, new GpuVariables(rules.gpus()));
+                agentContext,
+                startTimes,
+                threads -> new SessionStartup(
+                        agentContext, viewPublisher, appCatalog, threads, parentSupervisor, sessionExtras, failpoint));
         this.eventLoop = new AgentEventLoop(
                 start.next(), time, viewPublisher, effectRunner::execute, state -> facts(state, now));
         this.guests = new GuestMonitor(agentContext);
-        this.sessionSharing = new SessionSharing(agentContext, viewPublisher, appCatalog, eventLoop);
+        this.sessionSharing = new SessionSharing(agentContext, users, viewPublisher, appCatalog, eventLoop);
         AccessRightsMonitor rights =
                 new AccessRightsMonitor(users, viewPublisher, appCatalog, eventLoop, sessionSharing);
         this.sessionMonitor = new SessionMonitor(agentContext, viewPublisher, appCatalog, eventLoop, guests, rights);
         this.drain = new NodeDrain(agentContext, viewPublisher, eventLoop);
         this.newSessions = new SessionReserver(
-                agentContext, viewPublisher, appCatalog, eventLoop, guests, sessionMonitor, warmSupervisor);
-        this.sessionAccess = new SessionAccess(agentContext, viewPublisher, appCatalog, rights);
+                agentContext, users, viewPublisher, appCatalog, eventLoop, guests, sessionMonitor, warmSupervisor);
+        this.sessionAccess = new SessionAccess(agentContext, users, viewPublisher, appCatalog, rights);
         eventLoop.open(start.effects());
         this.rotation = new LogRotation(agentContext, viewPublisher);
         sessionMonitor.open();
@@ -271,7 +270,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         }
     }
 
-    SessionLogFile logFile(SessionId id) {
+    RotatingLog logFile(SessionId id) {
         return agentContext.logOf(id);
     }
 
@@ -302,12 +301,10 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     /// Replaces a session's access token file, if the session has such a file. See `Node.accessToken`.
     public void updateAccessToken(SessionId id, String token) throws IOException {
-        Optional<Launcher> launcher = Optional.ofNullable(
-                        agentContext.runtimes().get(id))
-                .flatMap(runtime -> runtime.record().handle())
-                .flatMap(agentContext::launcher);
-        if (launcher.isPresent() && Files.exists(launcher.get().directory(id).resolve(SessionStartup.ACCESS_TOKEN)))
-            launcher.get().replaceFile(id, SessionStartup.ACCESS_TOKEN, token);
+        Optional<StartupFiles> files =
+                agentContext.handleOf(id).flatMap(handle -> agentContext.capability(handle, StartupFiles.class));
+        if (files.isPresent() && files.get().hasFile(id, SessionStartup.ACCESS_TOKEN))
+            files.get().replaceFile(id, SessionStartup.ACCESS_TOKEN, token);
     }
 
     @Override
@@ -347,14 +344,9 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         return sessionAccess.admit(accessRequest);
     }
 
-    /// Starts supervising the child processes that workloads fork for individual connections. Supervision continues
-    /// until the returned object is closed.
-    /// @param clients supplies the connected clients, keyed by the kernel's socket number for Carrel's end of each
-    ///     connection
-    public ChildProcessSupervisor superviseChildren(Supplier<Map<Long, FrontClient>> clients) {
-        ChildProcessSupervisor keeper = new ChildProcessSupervisor(agentContext, viewPublisher, appCatalog, clients);
-        keeper.open();
-        return keeper;
+    /// Returns the ready sessions whose workloads fork a process for each connection.
+    public List<ForkingSession> forkingSessions() {
+        return ForkingSession.findAll(agentContext, viewPublisher);
     }
 
     /// Starts maintaining warm sessions.

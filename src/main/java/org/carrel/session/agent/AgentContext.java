@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.base.http.Header;
@@ -23,9 +22,10 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Workload;
+import org.carrel.launch.AttachedServer;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher;
-import org.carrel.session.SessionExtras;
+import org.carrel.launch.LocalProcesses;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.KindDriver.Secret;
 import org.carrel.session.kind.KindDriver.SessionCredential;
@@ -44,10 +44,7 @@ record AgentContext(
         DiskSpaceCheck disk,
         FileTimeouts appFiles,
         ConcurrentHashMap<SessionId, SessionRuntime> runtimes,
-        EventSink events,
-        SessionExtras sessionExtras,
-        UserStatuses users,
-        Failpoint failpoint) {
+        EventSink events) {
     private static final Logger log = LoggerFactory.getLogger(AgentContext.class);
     private static final int LAST_LINES = 20;
     private static final Duration FILES_TIMEOUT = Duration.ofSeconds(5);
@@ -64,10 +61,6 @@ record AgentContext(
         Failpoint NONE = step -> {};
 
         void at(String step);
-    }
-
-    Launcher launcher() {
-        return launchers.getFirst();
     }
 
     /// Returns the launcher for a new session of the app.
@@ -112,9 +105,45 @@ record AgentContext(
     /// Returns the description of a workload that is published in the session's state once the workload has a
     /// handle.
     Workload workload(Handle handle, Endpoint endpoint) {
-        OptionalLong pid =
-                launcher(handle).map(launcher -> launcher.pid(handle)).orElseGet(OptionalLong::empty);
-        return new Workload(handle, endpoint, pid);
+        return new Workload(handle, endpoint, pid(handle));
+    }
+
+    OptionalLong pid(Handle handle) {
+        return capability(handle, LocalProcesses.class)
+                .map(it -> it.pid(handle))
+                .orElseGet(OptionalLong::empty);
+    }
+
+    Optional<LocalProcesses.Activity> activity(Handle handle) throws IOException {
+        Optional<LocalProcesses> processes = capability(handle, LocalProcesses.class);
+        return processes.isPresent() ? processes.get().activity(handle) : Optional.empty();
+    }
+
+    boolean isAttached(Handle handle) {
+        return capability(handle, AttachedServer.class).isPresent();
+    }
+
+    /// Returns a capability of the launcher that started the workload.
+    <T> Optional<T> capability(Handle handle, Class<T> type) {
+        return launcher(handle).flatMap(launcher -> launcher.capability(type));
+    }
+
+    /// Returns a capability of all launchers that offer it.
+    <T> List<T> capabilities(Class<T> type) {
+        return launchers.stream()
+                .flatMap(launcher -> launcher.capability(type).stream())
+                .distinct()
+                .toList();
+    }
+
+    Optional<Handle> handleOf(SessionId id) {
+        return Optional.ofNullable(runtimes.get(id))
+                .flatMap(runtime -> runtime.record().handle());
+    }
+
+    /// Returns the launcher of a session, or the first launcher if the session has no workload yet.
+    Launcher launcherOf(SessionId id) {
+        return handleOf(id).flatMap(this::launcher).orElse(launchers.getFirst());
     }
 
     Launcher.WorkloadStatus inspect(Handle handle) {
@@ -123,16 +152,9 @@ record AgentContext(
                 .orElseGet(Launcher.WorkloadStatus.Vanished::new);
     }
 
-    SessionLogFile logOf(SessionId id) {
-        Launcher launcher = Optional.ofNullable(runtimes.get(id))
-                .flatMap(sessionRuntime -> sessionRuntime.record().handle())
-                .flatMap(this::launcher)
-                .orElse(launcher());
-        return new SessionLogFile(launcher.log(id), journal.directory(id), settings.logBytes(), settings.logCopies());
-    }
-
-    Path logPath(Handle handle, SessionId id) {
-        return launcher(handle).orElse(launcher()).log(id);
+    RotatingLog logOf(SessionId id) {
+        return new RotatingLog(
+                launcherOf(id).output(id), journal.directory(id), settings.logBytes(), settings.logCopies());
     }
 
     /// Returns the last lines of a session's log, which help to explain why the session ended.
@@ -183,10 +205,6 @@ record AgentContext(
         log.info(
                 "saved the session records that could not be written while the disk was full sessions={}",
                 unwritten.size());
-    }
-
-    Path socketDirectory(SessionId id) {
-        return settings.runDirectory().resolve(id.value());
     }
 
     static Secret newSecret() {

@@ -28,7 +28,8 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.node.RestartBackoff;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.LocalLauncher;
+import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +52,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
 
     private static final Logger log = LoggerFactory.getLogger(DownloadingAppCatalog.class);
 
-    private final Launcher launcher;
+    private final LocalLauncher launcher;
     private final Function<App, Optional<String>> problemCheck;
     private final Map<String, String> labels;
     private final SourceFetcher sourceFetcher;
@@ -79,7 +80,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
 
     private DownloadingAppCatalog(
             AppCatalog appCatalog,
-            Launcher launcher,
+            LocalLauncher launcher,
             Function<App, Optional<String>> problemCheck,
             Map<String, String> labels,
             SourceFetcher sourceFetcher) {
@@ -98,7 +99,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     /// @param run the base directory for sockets
     public static DownloadingAppCatalog open(
             AppCatalog appCatalog,
-            Launcher launcher,
+            LocalLauncher launcher,
             Function<App, Optional<String>> problemCheck,
             Map<String, String> labels,
             Path state,
@@ -191,7 +192,8 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
         Optional<DownloadState> known = Optional.ofNullable(downloads.get(app.id()));
         boolean same = known.filter(it -> it.wanted().equals(source)).isPresent();
         if (same && System.nanoTime() - known.orElseThrow().nextCheckNanos() < 0) return;
-        Optional<Path> home = launcher.home(Role.ITSELF.of(app.id().value()));
+        Optional<Path> home = launcher.capability(UserHomes.class)
+                .map(it -> it.home(Role.ITSELF.of(app.id().value())));
         if (home.isEmpty() || !labels.entrySet().containsAll(app.needs().entrySet())) {
             put(app, source, Optional.empty(), Optional.of("this node does not run the app"), 0, PROBLEM_CACHE_TIME);
             return;

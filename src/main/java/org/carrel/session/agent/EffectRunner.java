@@ -6,14 +6,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.carrel.base.Threads;
-import org.carrel.cluster.view.Views;
-import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.node.NodeEffect;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.launch.LocalProcesses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,16 +34,12 @@ final class EffectRunner implements AutoCloseable {
 
     private volatile boolean closed;
 
+    /// @param startup creates the startup logic from the executor for its long tasks
     EffectRunner(
-            AgentContext agentContext,
-            Views views,
-            AppCatalog appCatalog,
-            StartupDurations startTimes,
-            ForkParentSupervisor parentSupervisor,
-            GpuVariables gpus) {
+            AgentContext agentContext, StartupDurations startTimes, Function<ExecutorService, SessionStartup> startup) {
         this.agentContext = agentContext;
         this.startTimes = startTimes;
-        this.start = new SessionStartup(agentContext, views, appCatalog, longTasks, parentSupervisor, gpus);
+        this.start = startup.apply(longTasks);
         this.stop = new SessionShutdown(agentContext);
     }
 
@@ -98,9 +94,9 @@ final class EffectRunner implements AutoCloseable {
         if (!session.owner().is(Role.ITSELF)
                 && sessionRuntime.record().warmSince().isEmpty()) startTimes.add(session.app(), took);
         if (session.state() instanceof Ready(var workload))
-            agentContext.launcher(workload.handle()).ifPresent(launcher -> {
+            agentContext.capability(workload.handle(), LocalProcesses.class).ifPresent(processes -> {
                 try {
-                    launcher.onReady(workload.handle());
+                    processes.onReady(workload.handle());
                 } catch (IOException e) {
                     log.warn("could not raise session priority session={} cause={}", session.id(), e.toString());
                 }

@@ -31,6 +31,7 @@ import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.launch.LocalLauncher;
 import org.carrel.session.StartResult;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.KindDriver.Forking;
@@ -106,11 +107,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
                 .filter(one ->
                         one.state() instanceof Ready && PreloadedSessionKeys.match(Role.ITSELF, one.key(), fingerprint))
                 .max(Comparator.comparing(Session::since))
-                .map(one -> forking.get()
-                        .child(
-                                app,
-                                site,
-                                agentContext.launcher().directory(one.id()).toString()))
+                .map(one -> forking.get().child(app, site, directoryOf(one.id())))
                 .orElseGet(() -> forking.get().unforked(app, site, reasonForNotForking(app.id(), fingerprint)));
     }
 
@@ -353,5 +350,15 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     public void close() {
         thread.interrupt();
         Threads.join(thread, Duration.ofSeconds(5));
+    }
+
+    /// A session can only be forked from a parent on this machine.
+    private String directoryOf(SessionId parent) {
+        return agentContext
+                .launcherOf(parent)
+                .capability(LocalLauncher.class)
+                .orElseThrow()
+                .directory(parent)
+                .toString();
     }
 }

@@ -11,19 +11,17 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.ForkingServers.Child;
-import org.carrel.launch.Launcher;
 import org.carrel.session.kind.KindDriver;
 
 /// A ready session whose workload forks a process for each connection.
 /// @param directories identifies the directories that child processes leave behind; see `ForkingServers.sweep`
-record ForkingSession(Session session, ForkingServers forks, Handle handle, String directories) {
+public record ForkingSession(Session session, ForkingServers forks, Handle handle, String directories) {
     static List<ForkingSession> findAll(AgentContext agentContext, Views views) {
         List<ForkingSession> all = new ArrayList<>();
         for (Session session : views.current().sessions().values()) {
             KindDriver driver = agentContext.kinds().get(session.kind());
             if (driver == null || !(session.state() instanceof Ready(var workload))) continue;
-            Optional<ForkingServers> forks =
-                    agentContext.launcher(workload.handle()).flatMap(Launcher::forks);
+            Optional<ForkingServers> forks = agentContext.capability(workload.handle(), ForkingServers.class);
             if (forks.isPresent())
                 driver.childDirectories()
                         .ifPresent(left -> all.add(new ForkingSession(session, forks.get(), workload.handle(), left)));
@@ -31,11 +29,11 @@ record ForkingSession(Session session, ForkingServers forks, Handle handle, Stri
         return all;
     }
 
-    List<Child> children() throws IOException {
+    public List<Child> children() throws IOException {
         return forks.children(handle);
     }
 
-    Optional<Child> child(Predicate<Child> wanted) throws IOException {
+    public Optional<Child> child(Predicate<Child> wanted) throws IOException {
         return children().stream().filter(wanted).findFirst();
     }
 }

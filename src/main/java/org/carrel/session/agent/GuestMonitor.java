@@ -13,8 +13,8 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Guests;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.user.Owner;
-import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Activity;
+import org.carrel.launch.GuestSessions;
+import org.carrel.launch.LocalProcesses.Activity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +46,8 @@ final class GuestMonitor {
     void sample() throws InterruptedException {
         List<Guest> found = new ArrayList<>();
         Map<String, UsageHistory> next = new HashMap<>();
-        for (Launcher launcher : agentContext.launchers())
-            for (Launcher.Guest one : guests(launcher)) {
+        for (GuestSessions server : agentContext.capabilities(GuestSessions.class))
+            for (GuestSessions.Guest one : guests(server)) {
                 UsageHistory usageHistory = histories.getOrDefault(one.key(), new UsageHistory());
                 usageHistory.add(one.usage(), System.nanoTime());
                 next.put(one.key(), usageHistory);
@@ -87,14 +87,12 @@ final class GuestMonitor {
         agentContext.events().send(new NodeEvent.GuestsMeasured(new Guests(count, used)));
     }
 
-    private static List<Launcher.Guest> guests(Launcher launcher) {
+    private static List<GuestSessions.Guest> guests(GuestSessions server) {
         try {
-            return launcher.guests();
+            return server.guests();
         } catch (IOException failure) {
             log.warn(
-                    "could not list the users who signed in to an app directly"
-                            + " instead of through Carrel launcher={} cause={}",
-                    launcher.name(),
+                    "could not list the users who signed in to an app directly" + " instead of through Carrel cause={}",
                     failure.toString());
             return List.of();
         }

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.carrel.base.AlertSource;
 import org.carrel.base.file.FileTimeouts;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,14 +20,11 @@ record HungFileAlerts(AgentContext agentContext) implements AlertSource {
     public List<Alert> activeAlerts() {
         Set<String> paths = new TreeSet<>();
         for (Path path : agentContext.appFiles().hungPaths(FileTimeouts.HANG_THRESHOLD)) paths.add(path.toString());
-        for (Launcher launcher : agentContext.launchers())
+        for (UserHomes homes : agentContext.capabilities(UserHomes.class))
             try {
-                paths.addAll(launcher.hungFiles());
+                paths.addAll(homes.hungFiles());
             } catch (IOException e) {
-                log.warn(
-                        "could not check for unresponsive file systems launcher={} cause={}",
-                        launcher.name(),
-                        e.toString());
+                log.warn("could not check for unresponsive file systems cause={}", e.toString());
             }
         return paths.stream()
                 .limit(MAX_ALERTS)

@@ -7,6 +7,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.LocalLauncher;
 
 /// Reports an alert for each running workload that carries Carrel's marker but has no session record. The owner of such
 /// a workload is unknown, so Carrel neither allows access to the workload nor stops it.
@@ -31,17 +32,18 @@ final class OrphanWorkloads implements AlertSource {
     }
 
     private Alert alertFor(SessionId id, Handle handle) {
-        OptionalLong pid = agentContext
-                .launcher(handle)
-                .map(launcher -> launcher.pid(handle))
-                .orElseGet(OptionalLong::empty);
+        OptionalLong pid = agentContext.pid(handle);
+        String logHint = agentContext
+                .capability(handle, LocalLauncher.class)
+                .map(launcher -> "; its log is " + launcher.log(id))
+                .orElse("");
         return new Alert(
                 "orphan",
                 "a process or container of session " + id + " is running but has no session record"
                         + (pid.isPresent() ? ", pid " + pid.getAsLong() : ""),
                 pid.isPresent()
                         ? "inspect the process (ps -fp " + pid.getAsLong() + "), then stop it manually (kill "
-                                + pid.getAsLong() + "); its log is " + agentContext.logPath(handle, id)
+                                + pid.getAsLong() + ")" + logHint
                         : "find the process or container by its identifier " + handle + ", then stop it manually");
     }
 }

@@ -48,8 +48,8 @@ public final class PageErrorMonitor implements AutoCloseable {
 
     private void check(SessionId session) {
         try {
-            SessionLogFile file = agent.logFile(session);
-            Long size = file.size();
+            RotatingLog file = agent.logFile(session);
+            Long size = file.current().size();
             if (size.equals(logSizes.put(session, size))) return;
             Optional<PageError> found = ShinyPageErrors.lastIn(file.tail(MAX_LINES), clock.instant());
             if (found.isPresent()) reporter.report(session, found.get());

@@ -1,19 +1,17 @@
 package org.carrel.session.agent;
 
-import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Function;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.Seats;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.WorkloadLog;
 
 /// A no-op launcher for seats, which ensures that operations on a seat's handle cannot affect the shared session. A
 /// seat counts as alive until the node ends it, uses no resources of its own, and ignores signals.
-/// @param recordDirectory returns the directory that contains a session's record
-record SeatLauncher(Function<SessionId, Path> recordDirectory) implements Launcher {
+final class SeatLauncher implements Launcher {
     @Override
     public String name() {
         return Seats.LAUNCHER;
@@ -31,20 +29,14 @@ record SeatLauncher(Function<SessionId, Path> recordDirectory) implements Launch
     }
 
     @Override
-    public Path directory(SessionId id) {
-        return recordDirectory.apply(id);
+    public Location locate(SessionId id, App app, EndpointType type) {
+        throw new IllegalStateException("a seat has no directory or endpoint of its own: " + id);
     }
 
-    /// Returns a path that does not exist. A seat has no log, because the shared session's log contains output of
-    /// all its users.
+    /// A seat has no log, because the shared session's log contains output of all its users.
     @Override
-    public Path log(SessionId id) {
-        return recordDirectory.apply(id).resolve("log");
-    }
-
-    @Override
-    public String isolation() {
-        return "the operating system does not isolate the users of a shared session from each other";
+    public WorkloadLog output(SessionId id) {
+        return WorkloadLog.EMPTY;
     }
 
     @Override
@@ -70,7 +62,4 @@ record SeatLauncher(Function<SessionId, Path> recordDirectory) implements Launch
 
     @Override
     public void forget(SessionId id) {}
-
-    @Override
-    public void close() {}
 }

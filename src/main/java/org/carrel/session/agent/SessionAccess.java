@@ -52,11 +52,16 @@ final class SessionAccess implements Admission {
     private final Map<KindId, KindDriver> kinds;
     private final InstantSource time;
 
-    SessionAccess(AgentContext agentContext, Views views, AppCatalog appCatalog, AccessRightsMonitor rights) {
+    SessionAccess(
+            AgentContext agentContext,
+            UserStatuses users,
+            Views views,
+            AppCatalog appCatalog,
+            AccessRightsMonitor rights) {
         this.views = views;
         this.appCatalog = appCatalog;
         this.rights = rights;
-        this.users = agentContext.users();
+        this.users = users;
         this.sessionRuntimes = agentContext.runtimes();
         this.kinds = agentContext.kinds();
         this.time = agentContext.time();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.auth.identity.UserStatuses;
 import org.carrel.domain.node.NodeState.Adopted;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
@@ -35,11 +36,13 @@ final class SessionAdoption {
     private static final Duration RESUMED_STOP_TIMEOUT = Duration.ofSeconds(60);
 
     private final AgentContext agentContext;
+    private final UserStatuses users;
     private final Instant now;
     private final Map<SessionId, Handle> orphans = new HashMap<>();
 
-    SessionAdoption(AgentContext agentContext) {
+    SessionAdoption(AgentContext agentContext, UserStatuses users) {
         this.agentContext = agentContext;
+        this.users = users;
         this.now = agentContext.time().instant();
     }
 
@@ -98,8 +101,7 @@ final class SessionAdoption {
         SessionRecord found =
                 stored.handle().isEmpty() && scanned.isPresent() ? stored.launched(scanned.get()) : stored;
         // Earlier versions recorded only the owner's name.
-        SessionRecord record =
-                found.boundTo(agentContext.users().accountOf(found.key().owner()));
+        SessionRecord record = found.boundTo(users.accountOf(found.key().owner()));
         SessionRuntime sessionRuntime = new SessionRuntime(
                 record, now, LastUseFile.read(agentContext.journal().directory(record.id())));
         agentContext.runtimes().put(record.id(), sessionRuntime);
@@ -118,7 +120,7 @@ final class SessionAdoption {
     private Sharing loadSharing(SessionId id) {
         Path directory = agentContext.journal().directory(id);
         Sharing stored = SharingFile.read(directory);
-        Sharing bound = stored.boundTo(agentContext.users()::accountOf);
+        Sharing bound = stored.boundTo(users::accountOf);
         try {
             if (!bound.equals(stored)) SharingFile.write(directory, bound);
         } catch (IOException e) {

@@ -94,7 +94,7 @@ public final class SessionLogArchive implements AutoCloseable {
                         TIME.format(ended) + "-" + session.app() + "-" + session.owner() + "-" + session.id() + ".log");
         // The log may have been archived before Carrel restarted.
         if (Files.exists(file)) return;
-        List<String> last = logReader.lastLines(session.id(), SessionLogFile.MAX_LINES);
+        List<String> last = logReader.lastLines(session.id(), RotatingLog.MAX_LINES);
         if (last.isEmpty()) return;
         try {
             AtomicFile.replace(file, (String.join("\n", last) + "\n").getBytes(StandardCharsets.UTF_8));

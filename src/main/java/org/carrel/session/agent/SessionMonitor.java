@@ -38,9 +38,9 @@ import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Activity;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.LocalProcesses.Activity;
 import org.carrel.session.kind.KindDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -208,7 +208,7 @@ final class SessionMonitor implements AutoCloseable {
         Optional<Launcher> launcher = agentContext.launcher(target.workload().handle());
         if (launcher.isEmpty()) throw new IOException("this node has no launcher that can monitor the session");
         Usage usage = launcher.get().usage(target.workload().handle());
-        Optional<Activity> activity = launcher.get().activity(target.workload().handle());
+        Optional<Activity> activity = agentContext.activity(target.workload().handle());
         boolean working =
                 isWorking(target) || activity.filter(Activity::working).isPresent();
         return new Measurement(usage, working, activity, System.nanoTime());
@@ -299,10 +299,7 @@ final class SessionMonitor implements AutoCloseable {
     private Optional<IdleVerdict> drainVerdict(SampleTarget target, ActivitySignals useSignals) {
         boolean draining = views.current().nodes().stream()
                 .anyMatch(node -> node.name().equals(target.session().node()) && node.draining());
-        boolean suspends = agentContext
-                .launcher(target.workload().handle())
-                .filter(Launcher::attaches)
-                .isPresent();
+        boolean suspends = agentContext.isAttached(target.workload().handle());
         if (!draining || !suspends || IdleDecision.isBusy(useSignals.working(), useSignals.cpuPercent()))
             return Optional.empty();
         return Optional.of(new IdleVerdict.Stop(

@@ -2,6 +2,7 @@ package org.carrel.session.agent;
 
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.config.catalog.AppCatalog;
@@ -27,6 +28,7 @@ final class SessionReserver {
     private static final String BUSY = "the request timed out because this server is busy; try again in a moment";
 
     private final AgentContext agentContext;
+    private final UserStatuses users;
     private final ViewPublisher viewPublisher;
     private final AppCatalog appCatalog;
     private final AgentEventLoop eventLoop;
@@ -36,6 +38,7 @@ final class SessionReserver {
 
     SessionReserver(
             AgentContext agentContext,
+            UserStatuses users,
             ViewPublisher viewPublisher,
             AppCatalog appCatalog,
             AgentEventLoop eventLoop,
@@ -43,6 +46,7 @@ final class SessionReserver {
             SessionMonitor sessionMonitor,
             WarmSessionSupervisor warmSupervisor) {
         this.agentContext = agentContext;
+        this.users = users;
         this.viewPublisher = viewPublisher;
         this.appCatalog = appCatalog;
         this.eventLoop = eventLoop;
@@ -147,7 +151,7 @@ final class SessionReserver {
                     AgentContext.newId(),
                     fingerprint,
                     newSharedSessionId(app, fingerprint),
-                    agentContext.users().accountOf(key.owner())));
+                    users.accountOf(key.owner())));
         }
         return Optional.of(findLiveSession(key)
                 .<NodeAnswer>map(NodeAnswer.Existing::new)
@@ -165,7 +169,7 @@ final class SessionReserver {
                 requestId.value(),
                 fingerprint,
                 newSharedSessionId(app, fingerprint),
-                agentContext.users().accountOf(key.owner()));
+                users.accountOf(key.owner()));
         return eventLoop
                 .request(event)
                 .map(SessionReserver::toStartResult)

@@ -3,6 +3,7 @@ package org.carrel.session.agent;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import org.carrel.auth.identity.UserStatuses;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
@@ -28,14 +29,21 @@ final class SessionSharing {
     private static final Logger log = LoggerFactory.getLogger(SessionSharing.class);
 
     private final AgentContext agentContext;
+    private final UserStatuses users;
     private final Views views;
     private final AppCatalog appCatalog;
     private final AgentEventLoop eventLoop;
     /// Serializes writes, so that the file always reflects the latest change.
     private final ReentrantLock writeLock = new ReentrantLock();
 
-    SessionSharing(AgentContext agentContext, Views views, AppCatalog appCatalog, AgentEventLoop eventLoop) {
+    SessionSharing(
+            AgentContext agentContext,
+            UserStatuses users,
+            Views views,
+            AppCatalog appCatalog,
+            AgentEventLoop eventLoop) {
         this.agentContext = agentContext;
+        this.users = users;
         this.views = views;
         this.appCatalog = appCatalog;
         this.eventLoop = eventLoop;
@@ -52,8 +60,7 @@ final class SessionSharing {
         SharingChange change = wanted instanceof SharingChange.Ask(var role, var _)
                 ? new SharingChange.Ask(role, rules.administrators())
                 : wanted;
-        Optional<NodeAnswer> answer = eventLoop.request(
-                new NodeEvent.Share(id, by, agentContext.users().accountOf(by), change));
+        Optional<NodeAnswer> answer = eventLoop.request(new NodeEvent.Share(id, by, users.accountOf(by), change));
         if (answer.isPresent() && answer.get() instanceof NodeAnswer.Impossible(var reason)) return new Refused(reason);
         if (answer.isEmpty() || !(answer.get() instanceof NodeAnswer.Current(var now)) || now.isEmpty())
             return new Refused("the request timed out because this server is busy; try again in a moment");
@@ -68,9 +75,9 @@ final class SessionSharing {
             case SharingChange.Answer answer -> answer.yes();
             case SharingChange.Dismiss _, SharingChange.Withdraw _, SharingChange.EndAll _ -> false;
         };
-        if (grantsAccess && !AccessPolicy.ownerHasAccess(session, app, agentContext.users()))
+        if (grantsAccess && !AccessPolicy.ownerHasAccess(session, app, users))
             return Optional.of("this session cannot be shared, because its owner no longer has access to the app");
-        if (wanted instanceof SharingChange.Join && !AccessPolicy.mayJoinByLink(by, app, agentContext.users()))
+        if (wanted instanceof SharingChange.Join && !AccessPolicy.mayJoinByLink(by, app, users))
             return Optional.of(SharingAnswer.NOT_IN_AUDIENCE);
         return Optional.empty();
     }

@@ -21,9 +21,10 @@ import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.Workload;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Activity;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.LocalLauncher;
+import org.carrel.launch.LocalProcesses.Activity;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.KindDriver.StopStep;
 import org.slf4j.Logger;
@@ -65,11 +66,7 @@ final class SessionShutdown {
         if (force && sessionRuntime.filter(SessionRuntime::isAwaitingStop).isPresent()) return;
         if (sessionRuntime.isPresent() && session.state() instanceof Draining draining)
             agentContext.updateRecord(sessionRuntime.get(), known -> known.stopping(draining.because()));
-        boolean attached = agentContext
-                .launcher(workload.handle())
-                .filter(Launcher::attaches)
-                .isPresent();
-        boolean ended = attached && sessionRuntime.isPresent()
+        boolean ended = agentContext.isAttached(workload.handle()) && sessionRuntime.isPresent()
                 ? stopAttached(session.id(), workload, sessionRuntime.get())
                 : stopWorkload(session.id(), workload, sessionRuntime, force);
         if (ended) agentContext.events().send(new NodeEvent.Gone(session.id(), new End.Stopped("carrel")));
@@ -131,9 +128,7 @@ final class SessionShutdown {
         try {
             KindDriver driver = agentContext.kinds().get(record.kind());
             if (driver != null && driver.isSaving(record.served())) return true;
-            Optional<Launcher> launcher = agentContext.launcher(handle);
-            return launcher.isPresent()
-                    && launcher.get().activity(handle).filter(Activity::saving).isPresent();
+            return agentContext.activity(handle).filter(Activity::saving).isPresent();
         } catch (IOException unknown) {
             return false;
         }
@@ -165,7 +160,7 @@ final class SessionShutdown {
         record.flatMap(SessionRecord::handle).ifPresent(handle -> clean(id, handle));
         if (session.state() instanceof Ended(var _, var at))
             record.flatMap(SessionRecord::handle)
-                    .flatMap(agentContext::launcher)
+                    .flatMap(handle -> agentContext.capability(handle, LocalLauncher.class))
                     .flatMap(launcher -> launcher.writtenFiles(id))
                     .ifPresent(collected -> keepWrittenFiles(session, at, collected));
         removeSocket(id);
@@ -208,12 +203,8 @@ final class SessionShutdown {
     /// Deletes the files and the record of an ended session. Retries if the files are still in use, because a
     /// visitor's UID stays allocated until they are deleted. If all attempts fail, the next agent tries again.
     void forget(SessionId id) throws InterruptedException {
-        Optional<SessionRuntime> sessionRuntime =
-                Optional.ofNullable(agentContext.runtimes().remove(id));
-        Launcher launcher = sessionRuntime
-                .flatMap(known -> known.record().handle())
-                .flatMap(agentContext::launcher)
-                .orElse(agentContext.launcher());
+        Launcher launcher = agentContext.launcherOf(id);
+        agentContext.runtimes().remove(id);
         for (int failures = 1; ; failures++) {
             try {
                 launcher.forget(id);
@@ -294,11 +285,7 @@ final class SessionShutdown {
     /// Returns the current PID of an attached server's workload, whose process can be replaced. Returns empty for
     /// other workloads, which keep the same process.
     private OptionalLong pid(Handle handle) {
-        return agentContext
-                .launcher(handle)
-                .filter(Launcher::attaches)
-                .map(launcher -> launcher.pid(handle))
-                .orElse(OptionalLong.empty());
+        return agentContext.isAttached(handle) ? agentContext.pid(handle) : OptionalLong.empty();
     }
 
     private void clean(SessionId id, Handle handle) {
@@ -312,7 +299,7 @@ final class SessionShutdown {
 
     /// Removes any socket directory that the launcher or a failed launch left behind.
     private void removeSocket(SessionId id) {
-        Path directory = agentContext.socketDirectory(id);
+        Path directory = agentContext.settings().runDirectory().resolve(id.value());
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) Files.deleteIfExists(file);

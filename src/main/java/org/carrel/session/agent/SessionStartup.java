@@ -1,8 +1,6 @@
 package org.carrel.session.agent;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,13 +41,16 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
-import org.carrel.feature.publishing.model.Variables;
+import org.carrel.launch.AppImages;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Listener;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.LocalProcesses;
+import org.carrel.launch.LocalProcesses.Listener;
 import org.carrel.launch.PrivateEnvironment;
+import org.carrel.launch.UserHomes;
+import org.carrel.session.SessionExtras;
 import org.carrel.session.SessionExtras.Pieces;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.KindDriver.Plan;
@@ -98,6 +99,8 @@ final class SessionStartup {
     private final ForkParentSupervisor parentSupervisor;
     private final SlowFileWaiter files;
     private final GpuVariables gpus;
+    private final SessionExtras sessionExtras;
+    private final AgentContext.Failpoint failpoint;
 
     SessionStartup(
             AgentContext agentContext,
@@ -105,8 +108,11 @@ final class SessionStartup {
             AppCatalog appCatalog,
             ExecutorService threads,
             ForkParentSupervisor parentSupervisor,
-            GpuVariables gpus) {
-        this.gpus = gpus;
+            SessionExtras sessionExtras,
+            AgentContext.Failpoint failpoint) {
+        this.gpus = new GpuVariables(agentContext.settings().rules().gpus());
+        this.sessionExtras = sessionExtras;
+        this.failpoint = failpoint;
         this.agentContext = agentContext;
         this.views = views;
         this.appCatalog = appCatalog;
@@ -120,22 +126,22 @@ final class SessionStartup {
     void launch(Session session, App app) throws InterruptedException {
         SessionId id = session.id();
         try {
-            agentContext.failpoint().at("before intent");
+            failpoint.at("before intent");
             KindDriver driver = Optional.ofNullable(agentContext.kinds().get(session.kind()))
                     .orElseThrow(() ->
                             new LaunchException("apps of kind " + session.kind() + " cannot run on " + session.node()));
             Launcher launcher = agentContext.launcher(app);
             if (!awaitDownloads(id, app, launcher)) return;
-            if (driver.keepsFiles(app)) {
+            Optional<UserHomes> homes = launcher.capability(UserHomes.class);
+            if (homes.isPresent() && driver.keepsFiles(app)) {
                 Owner user = account(app, driver.runsAs(app, session.owner()), id);
                 files.await(id, () -> {
-                    launcher.awaitHome(user);
+                    homes.get().awaitHome(user);
                     return user;
                 });
             }
-            Endpoint endpoint = app.attachment().isPresent()
-                    ? launcher.resolveEndpoint(app.attachment().get().server())
-                    : endpoint(driver.endpointType(app), id);
+            Launcher.Location location = launcher.locate(id, app, driver.endpointType(app));
+            Endpoint endpoint = location.nodeEndpoint();
             Optional<SignOn> signOn = driver.signOn(app, session.owner());
             KindDriver.Secret secret = AgentContext.newSecret();
             Plan plan = plan(
@@ -144,8 +150,8 @@ final class SessionStartup {
                     app,
                     new Site(
                             id,
-                            launcher.directory(id).toString(),
-                            endpoint,
+                            location.directory(),
+                            location.appEndpoint(),
                             prefix(session, app),
                             secret,
                             session.key().name()));
@@ -155,20 +161,21 @@ final class SessionStartup {
             SessionRuntime runtime =
                     new SessionRuntime(record, agentContext.time().instant());
             agentContext.runtimes().put(id, runtime);
-            agentContext.failpoint().at("after intent");
+            failpoint.at("after intent");
             runtime.recordLaunch(agentContext.time().instant());
-            Pieces extras = buildExtras(session, app, plan, runsAsOwner(session, app, driver), launcher);
-            LaunchSpec spec = spec(session, app, driver, endpoint, signOn, plan, extras);
+            Pieces extras =
+                    buildExtras(session, app, plan, runsAsOwner(session, app, driver), homes, location.directory());
+            LaunchSpec spec = spec(session, app, driver, location.appEndpoint(), signOn, plan, extras);
             Handle handle = launcher.launch(app.launching()
                     .published()
-                    .map(it ->
-                            PrivateEnvironment.wrap(spec, Variables.withDefaults(it.secrets()), launcher.directory(id)))
+                    .map(it -> PrivateEnvironment.wrap(
+                            spec, Published.withDefaults(it.secrets()), Path.of(location.directory())))
                     .orElse(spec));
-            agentContext.failpoint().at("after launch");
+            failpoint.at("after launch");
             // Keep the workload even if its handle cannot be saved, because adoption can find the workload by its
             // marker.
             agentContext.updateRecord(runtime, known -> known.launched(handle));
-            agentContext.failpoint().at("after handle");
+            failpoint.at("after handle");
             agentContext.events().send(new NodeEvent.Launched(id, agentContext.workload(handle, endpoint)));
         } catch (LaunchException e) {
             reportLaunchFailure(session, "could not launch the session: " + e.getMessage());
@@ -190,22 +197,18 @@ final class SessionStartup {
     }
 
     /// Combines the node's session extras with the environment variables that the app needs.
-    private Pieces buildExtras(Session session, App app, Plan plan, boolean runsAsOwner, Launcher launcher) {
-        Pieces given = agentContext.sessionExtras().of(session, app, prefix(session, app));
+    private Pieces buildExtras(
+            Session session, App app, Plan plan, boolean runsAsOwner, Optional<UserHomes> homes, String directory) {
+        Pieces given = sessionExtras.of(session, app, prefix(session, app));
         boolean accessToken = given.accessToken() && runsAsOwner;
         Map<String, String> all = new HashMap<>(given.environment());
         all.putAll(plan.environment());
         app.storage()
-                .flatMap(agentContext.launcher()::home)
+                .flatMap(account -> homes.map(it -> it.home(account)))
                 .ifPresent(home -> all.put(Hosting.DATA_DIRECTORY, home.toString()));
         // Programs cache credentials in HOME, so the app's users must not share it.
-        if (app.storage().isPresent())
-            all.putIfAbsent(
-                    "HOME", launcher.directory(session.id()).resolve("tmp").toString());
-        if (accessToken)
-            all.put(
-                    ACCESS_TOKEN_VARIABLE,
-                    launcher.directory(session.id()).resolve(ACCESS_TOKEN).toString());
+        if (app.storage().isPresent()) all.putIfAbsent("HOME", directory + "/tmp");
+        if (accessToken) all.put(ACCESS_TOKEN_VARIABLE, directory + "/" + ACCESS_TOKEN);
         gpus.addTo(all, session.gpus(), app.runsInContainer());
         return new Pieces(all, given.labels(), accessToken);
     }
@@ -225,11 +228,12 @@ final class SessionStartup {
     private boolean awaitDownloads(SessionId id, App app, Launcher launcher)
             throws LaunchException, InterruptedException {
         boolean[] reportedProgress = {false};
-        Launcher.ProgressListener fetched = percent -> {
+        AppImages.ProgressListener fetched = percent -> {
             reportedProgress[0] = true;
             agentContext.events().send(new NodeEvent.Fetching(id, OptionalInt.of(percent)));
         };
-        launcher.prepare(app, fetched);
+        Optional<AppImages> images = launcher.capability(AppImages.class);
+        if (images.isPresent()) images.get().prepare(app, fetched);
         Optional<Published> published = app.launching().published();
         try {
             while (published.isPresent() && !appCatalog.awaitFiles(published.get(), RELEASE_WAIT)) {
@@ -275,10 +279,10 @@ final class SessionStartup {
         LastUseFile.JUST_NOW.write(
                 agentContext.journal().directory(id), runtime.swapSavedIdleTimes(LastUseFile.JUST_NOW));
         try {
-            agentContext.failpoint().at("before claim");
+            failpoint.at("before claim");
             runtime.change(known -> known.claimed(session), agentContext.journal()::write);
             agentContext.disk().recordSuccess();
-            agentContext.failpoint().at("after claim");
+            failpoint.at("after claim");
         } catch (ClosedByInterruptException e) {
             throw new InterruptedException("the agent is shutting down");
         } catch (IOException e) {
@@ -323,7 +327,7 @@ final class SessionStartup {
             }
             ProbeResult attempt = probeOnce(workload, record, probeTimeout(deadline));
             if (attempt instanceof ProbeResult.Success) {
-                agentContext.failpoint().at("answered");
+                failpoint.at("answered");
                 agentContext.events().send(new NodeEvent.ProbeSucceeded(id));
                 return;
             }
@@ -450,8 +454,8 @@ final class SessionStartup {
     /// Determines which process listens on the port. Another process may have bound the port first, and that
     /// process must never receive the session's traffic.
     private Listener listener(Handle handle, Endpoint.Tcp port) throws IOException {
-        var launcher = agentContext.launcher(handle);
-        return launcher.isPresent() ? launcher.get().listener(handle, port) : Listener.STRANGER;
+        var processes = agentContext.capability(handle, LocalProcesses.class);
+        return processes.isPresent() ? processes.get().listener(handle, port) : Listener.STRANGER;
     }
 
     private boolean isStarting(SessionId id) {
@@ -467,22 +471,6 @@ final class SessionStartup {
                 .events()
                 .send(new NodeEvent.LaunchFailed(
                         session.id(), new End.Failed(cause, agentContext.lastLines(session.id()))));
-    }
-
-    private Endpoint endpoint(KindDriver.EndpointType listening, SessionId id) throws IOException {
-        return switch (listening) {
-            case SOCKET ->
-                new Endpoint.Unix(agentContext.socketDirectory(id).resolve("s").toString());
-            case PORT -> new Endpoint.Tcp(freePort());
-        };
-    }
-
-    /// Returns a port that is currently free. The readiness check verifies that the session owns the port before
-    /// any traffic is sent to it.
-    private static int freePort() throws IOException {
-        try (ServerSocket trial = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return trial.getLocalPort();
-        }
     }
 
     private static SessionRecord initialRecord(

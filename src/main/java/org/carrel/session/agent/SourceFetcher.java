@@ -34,8 +34,8 @@ import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.LocalLauncher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,16 +57,16 @@ final class SourceFetcher {
 
     private static final Logger log = LoggerFactory.getLogger(SourceFetcher.class);
 
-    private final Launcher launcher;
+    private final LocalLauncher launcher;
     private final BackgroundWorkloads errands;
 
-    private SourceFetcher(Launcher launcher, BackgroundWorkloads errands) {
+    private SourceFetcher(LocalLauncher launcher, BackgroundWorkloads errands) {
         this.launcher = launcher;
         this.errands = errands;
     }
 
     /// Opens the fetcher. See `BackgroundWorkloads.open` for the parameters.
-    static SourceFetcher open(Launcher launcher, Path stateDirectory, Path runDirectory) throws IOException {
+    static SourceFetcher open(LocalLauncher launcher, Path stateDirectory, Path runDirectory) throws IOException {
         return new SourceFetcher(launcher, BackgroundWorkloads.open(launcher, stateDirectory, runDirectory));
     }
 

@@ -37,6 +37,7 @@ import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.launch.AppImages;
 import org.carrel.launch.LaunchException;
 import org.carrel.session.StartResult;
 import org.carrel.session.WarmSessionTarget;
@@ -216,7 +217,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
                     agentContext.settings().node(),
                     app,
                     driver,
-                    agentContext.launcher(app).contentVersion(app),
+                    agentContext.launcher(app).capability(AppImages.class).flatMap(it -> it.contentVersion(app)),
                     files);
         } catch (IllegalArgumentException | LaunchException unplanned) {
             return "0";

@@ -52,7 +52,7 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
     }
 
     /// Archives the files that a session wrote and saves a report.
-    /// @param collected the file returned by `Launcher.writtenFiles`, which this method truncates afterwards
+    /// @param collected the file returned by `LocalLauncher.writtenFiles`, which this method truncates afterwards
     void save(Session session, Instant endedAt, Path collected) throws IOException {
         if (Files.size(collected) == 0) return;
         String name = WrittenFiles.keyOf(session.app(), session.publishedApp()) + "."

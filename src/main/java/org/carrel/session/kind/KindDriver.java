@@ -20,6 +20,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.user.Owner;
+import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 
 /// Defines how apps of one kind are started, checked, proxied and stopped. Each kind has one implementation, which must
@@ -135,14 +136,6 @@ public interface KindDriver {
     static String socketOf(Site site) {
         if (site.endpoint() instanceof Endpoint.Unix unix) return unix.path();
         throw new IllegalArgumentException("this kind of app must listen on a Unix socket, not on " + site.endpoint());
-    }
-
-    enum EndpointType {
-        /// The agent assigns an `Endpoint.Unix`.
-        SOCKET,
-        /// The agent assigns an `Endpoint.Tcp`, which is trusted only after `Launcher.listens` confirms that
-        /// the session listens on it.
-        PORT
     }
 
     /// The directory, endpoint and identifiers that the agent assigns to a new session.

@@ -24,6 +24,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 
 /// Runs the open-source RStudio Server in one of two modes. An *attached* app uses the node's own `rserver`, which

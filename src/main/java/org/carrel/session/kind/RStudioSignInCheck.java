@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.http.Header;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.AttachedServer;
 
 /// Checks whether an `rserver` accepts the credentials that Carrel will send, without starting R.
 ///
@@ -76,7 +76,7 @@ final class RStudioSignInCheck {
             Endpoint server, String method, String path, List<String> headers, String body, Duration timeout)
             throws IOException {
         SocketHttp.Reply reply = SocketHttp.send(server, method, path, headers, body, timeout);
-        if (reply.status() == 503 && reply.body().startsWith(Launcher.SERVER_UNREACHABLE_PREFIX))
+        if (reply.status() == 503 && reply.body().startsWith(AttachedServer.SERVER_UNREACHABLE_PREFIX))
             throw new NotRespondingException(reply.body().strip());
         return reply;
     }

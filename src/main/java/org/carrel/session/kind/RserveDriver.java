@@ -18,6 +18,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
+import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 
 /// Runs Rserve, an R process that forks a child for each connection and uses the QAP protocol instead of HTTP. It

@@ -19,6 +19,7 @@ import org.carrel.domain.kind.ProxyRules.Host;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
+import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 
 /// Runs an R Shiny app or an interactive R Markdown document, with one R process per session that listens on a Unix

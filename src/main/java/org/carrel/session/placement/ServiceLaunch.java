@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.carrel.base.Threads;
+import org.carrel.base.http.BufferedFeed;
 import org.carrel.cluster.Nodes;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
 /// replicas and starts missing ones. Each missing replica is tried on successive candidates until it becomes ready.
 /// Unreachable nodes are reported and not counted.
 final class ServiceLaunch {
+    /// If the reader is slow or gone, output lines are dropped while this many steps are queued.
+    private static final int MAX_QUEUED_STEPS = 10_000;
+
     private static final Logger log = LoggerFactory.getLogger(ServiceLaunch.class);
     private static final long POLL_INTERVAL_MILLIS = 200;
     /// This timeout allows an hour for installation, an hour for startup and a small margin.
@@ -47,11 +51,15 @@ final class ServiceLaunch {
     private final int wanted;
     private final KnownNodes knownNodes;
     private final Nodes nodes;
-    private final LaunchStepFeed steps;
+    private final BufferedFeed<Step> steps;
     private final Set<NodeName> unreachable = ConcurrentHashMap.newKeySet();
 
     ServiceLaunch(
-            PlacementRequest placementRequest, int wanted, KnownNodes knownNodes, Nodes nodes, LaunchStepFeed steps) {
+            PlacementRequest placementRequest,
+            int wanted,
+            KnownNodes knownNodes,
+            Nodes nodes,
+            BufferedFeed<Step> steps) {
         this.app = placementRequest.key().app();
         this.placementRequest = placementRequest;
         this.wanted = wanted;
@@ -231,10 +239,15 @@ final class ServiceLaunch {
     }
 
     private void report(StepType what, String text) {
-        steps.add(new Step(what, Optional.empty(), text));
+        publish(new Step(what, Optional.empty(), text));
     }
 
     private void report(StepType what, NodeName node, String text) {
-        steps.add(new Step(what, Optional.of(node), text));
+        publish(new Step(what, Optional.of(node), text));
+    }
+
+    private void publish(Step step) {
+        if (step.what().isLast()) steps.finish(step);
+        else steps.append(step, step.what() == StepType.OUTPUT ? MAX_QUEUED_STEPS : Integer.MAX_VALUE);
     }
 }

@@ -3,6 +3,7 @@ package org.carrel.session.placement;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.carrel.base.http.BufferedFeed;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.Nodes;
 import org.carrel.config.catalog.AppCatalog;
@@ -29,7 +30,7 @@ public final class ServiceLaunches implements ServiceLauncher, AutoCloseable {
 
     @Override
     public Optional<Feed<Step>> launch(AppId app, int replicas) {
-        LaunchStepFeed steps = new LaunchStepFeed();
+        BufferedFeed<Step> steps = new BufferedFeed<>(() -> {});
         ServiceLaunch launch = new ServiceLaunch(placementRequest(app), replicas, nodeTracker.current(), nodes, steps);
         Thread thread = Thread.ofVirtual().name("launch-" + app).unstarted(() -> {
             try {

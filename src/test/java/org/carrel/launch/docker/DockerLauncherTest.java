@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the launcher contract against a real Docker engine. Requests go through the privileged starter and its API
 /// filter, as they do when Carrel is started as root.
 @Needs({Needs.Thing.DOCKER, Needs.Thing.PERL})
-class DockerLauncherTest extends LauncherContract {
+class DockerLauncherTest extends LauncherContract<DockerLauncher> {
     @TempDir
     private static Path root;
 
@@ -88,7 +88,7 @@ class DockerLauncherTest extends LauncherContract {
     }
 
     @Override
-    protected Launcher open() {
+    protected DockerLauncher open() {
         return new DockerLauncher(processLauncher, Optional.empty());
     }
 
@@ -188,12 +188,12 @@ class DockerLauncherTest extends LauncherContract {
                     .withEngine(another.socket());
             own.configure(there, root.resolve("uids"), 0, 0);
             try (ProcessLauncher rights = own.launcher(there)) {
-                Launcher stranger = new DockerLauncher(rights, Optional.empty());
+                DockerLauncher stranger = new DockerLauncher(rights, Optional.empty());
                 assertThatThrownBy(() -> stranger.prepare(app(container), percent -> {}))
                         .isInstanceOf(LaunchException.class)
                         .hasMessageContaining("could not pull the image")
                         .hasMessageContaining("auth");
-                Launcher reader = new DockerLauncher(rights, Optional.of(another.login()));
+                DockerLauncher reader = new DockerLauncher(rights, Optional.of(another.login()));
                 List<Integer> percents = new ArrayList<>();
                 reader.prepare(app(container), percents::add);
                 assertThat(percents)
@@ -407,7 +407,7 @@ class DockerLauncherTest extends LauncherContract {
                     .withEngine(remapping.socket());
             own.configure(there, root.resolve("uids"), 0, 0);
             try (ProcessLauncher rights = own.launcher(there)) {
-                Launcher sessions = new DockerLauncher(rights, Optional.empty());
+                DockerLauncher sessions = new DockerLauncher(rights, Optional.empty());
                 SessionId id = newId();
                 Endpoint socket = new Endpoint.Unix(there.run().resolve(id.value()) + "/s");
                 Handle handle =
@@ -462,7 +462,7 @@ class DockerLauncherTest extends LauncherContract {
         try (StarterProcess own = StarterProcess.start()) {
             own.configure(there, temporary.resolve("uids"), 0, 0);
             try (ProcessLauncher rights = own.launcher(there)) {
-                Launcher sessions = new DockerLauncher(rights, Optional.empty());
+                DockerLauncher sessions = new DockerLauncher(rights, Optional.empty());
                 SessionId id = newId();
                 Endpoint socket = new Endpoint.Unix(there.run().resolve(id.value()) + "/s");
                 Handle handle = sessions.launch(

@@ -36,7 +36,8 @@ class CgroupsTest {
     void a_session_runs_in_a_cgroup_with_its_limits_that_is_removed_afterwards() throws Exception {
         Cgroups cgroups = Cgroups.ofThisMachine();
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
-        try (Launcher launcher = ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, cgroups))) {
+        try (ProcessLauncher launcher =
+                ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, cgroups))) {
             Handle handle = launcher.launch(sleeper(directories));
             Path memory = groupOf(SessionLeader.of(handle).pid(), "memory");
             Path processes = groupOf(SessionLeader.of(handle).pid(), "pids");
@@ -60,7 +61,8 @@ class CgroupsTest {
     void a_process_started_elsewhere_joins_the_sessions_cgroup_when_the_session_is_ready() throws Exception {
         Cgroups cgroups = Cgroups.ofThisMachine();
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
-        try (Launcher launcher = ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, cgroups))) {
+        try (ProcessLauncher launcher =
+                ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, cgroups))) {
             Handle handle = launcher.launch(sleeper(directories));
             try {
                 ProcessBuilder builder = new ProcessBuilder("setsid", "sleep", "60");
@@ -199,7 +201,7 @@ class CgroupsTest {
         group("");
         Files.createDirectories(temporary.resolve("run/systemd/system"));
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("r"));
-        try (Launcher launcher =
+        try (ProcessLauncher launcher =
                 ProcessLauncher.of(directories, LocalProcessControl.ofOneUid(directories, cgroupsV2("/")))) {
             Handle handle = launcher.launch(sleeper(directories));
             try {

@@ -55,7 +55,7 @@ class HomeIsolationTest {
         directories = Directories.below(root, root.resolve("run"));
         open();
         launcher.awaitHome(ADA);
-        home = launcher.home(ADA).orElseThrow();
+        home = launcher.home(ADA);
         uid = uidOf(home);
         assertThat(succeeds(uid, "echo answers > " + home + "/exam")).isTrue();
     }
@@ -98,7 +98,7 @@ class HomeIsolationTest {
 
     /// The node receives its own home as a replica.
     private void replicate() throws Exception {
-        ReplicaFiles files = launcher.replicas().orElseThrow();
+        ReplicaFiles files = launcher.replicas();
         StoredCopy copy = launcher.copies().find(ADA, Kind.HOME);
         HomeLabel label =
                 copy.label().with(new HomeLabel.Transfer(new NodeName("n1"), Instant.now(), Instant.EPOCH, ""));
@@ -150,7 +150,7 @@ class HomeIsolationTest {
         assertThat(launcher.copies().returnToUser(held, BEN, users.idOf(BEN), "from n1"))
                 .isEmpty();
         launcher.awaitHome(BEN);
-        Path bens = launcher.home(BEN).orElseThrow();
+        Path bens = launcher.home(BEN);
         assertThat(succeeds(uidOf(bens), "echo more >> " + bens + "/exam")).isTrue();
         assertThat(bens.resolve("exam")).hasContent("answers\nmore");
         assertThat(readableBy(uid)).isEmpty();

@@ -26,7 +26,6 @@ import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.ForkingServers.Connection;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
@@ -35,14 +34,14 @@ import org.carrel.support.Await;
 import org.junit.jupiter.api.Test;
 
 /// Defines the additional tests that every process launcher must pass, using real processes and signals.
-abstract class ProcessContract extends LauncherContract {
+abstract class ProcessContract extends LauncherContract<ProcessLauncher> {
     Directories directories;
 
     /// Opens a launcher on the directories. A test may open several launchers on them, one after another.
-    abstract Launcher open(Directories directories) throws Exception;
+    abstract ProcessLauncher open(Directories directories) throws Exception;
 
     @Override
-    protected Launcher open() throws Exception {
+    protected ProcessLauncher open() throws Exception {
         directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
         return open(directories);
     }
@@ -97,7 +96,7 @@ abstract class ProcessContract extends LauncherContract {
 
     @Test
     void finds_the_process_of_a_connection_and_kills_only_it_and_its_descendants() throws Exception {
-        ForkingServers forks = launcher.forks().orElseThrow();
+        ForkingServers forks = launcher.capability(ForkingServers.class).orElseThrow();
         LaunchSpec spec = forking();
         Handle handle = launch(spec);
         awaitLog(spec, "listening");
@@ -143,7 +142,7 @@ abstract class ProcessContract extends LauncherContract {
         Handle handle = launch(spec);
         awaitLog(spec, "done");
         Path tmp = launcher.directory(spec.id()).resolve("tmp");
-        ForkingServers forks = launcher.forks().orElseThrow();
+        ForkingServers forks = launcher.capability(ForkingServers.class).orElseThrow();
         forks.sweep(handle, "trap/conn");
         forks.sweep(handle, "work/conn");
         try (var left = Files.list(tmp.resolve("work"))) {
@@ -159,7 +158,7 @@ abstract class ProcessContract extends LauncherContract {
 
     @Test
     void a_home_is_packed_and_unpacked_with_its_users_permissions() throws Exception {
-        HomeFiles homes = launcher.homes().orElseThrow();
+        HomeFiles homes = launcher.homes();
         LaunchSpec spec = shell("umask 077; mkdir ~/d; echo dear > ~/d/note; chmod 4500 ~/d/note; echo done");
         awaitEnd(launch(spec));
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
@@ -174,7 +173,7 @@ abstract class ProcessContract extends LauncherContract {
 
     @Test
     void a_home_is_packed_while_its_files_change() throws Exception {
-        HomeFiles homes = launcher.homes().orElseThrow();
+        HomeFiles homes = launcher.homes();
         LaunchSpec writing = shell("while :; do echo more >> ~/log; done");
         launch(writing);
         Await.until("the home is there", () -> homes.present().equals(List.of(ADA)));
@@ -187,7 +186,7 @@ abstract class ProcessContract extends LauncherContract {
 
     @Test
     void a_backup_names_unreadable_files_and_includes_the_others() throws Exception {
-        HomeFiles homes = launcher.homes().orElseThrow();
+        HomeFiles homes = launcher.homes();
         LaunchSpec lock = shell("cd; echo thesis > thesis; mkdir closed; touch locked closed/x; chmod 0 locked closed");
         awaitEnd(launch(lock));
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
@@ -205,7 +204,7 @@ abstract class ProcessContract extends LauncherContract {
 
     @Test
     void an_incomplete_archive_leaves_the_home_unchanged() throws Exception {
-        HomeFiles homes = launcher.homes().orElseThrow();
+        HomeFiles homes = launcher.homes();
         awaitEnd(launch(shell("head -c 900000 /dev/urandom > ~/big")));
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         homes.pack(ADA, packed);

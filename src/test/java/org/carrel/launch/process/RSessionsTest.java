@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.launch.Launcher.Activity;
+import org.carrel.launch.LocalProcesses.Activity;
 import org.junit.jupiter.api.Test;
 
 /// Tests parsing the RStudio session files of an account. `RSessionLauncherTest` uses real processes to test which ones

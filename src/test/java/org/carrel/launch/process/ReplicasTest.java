@@ -52,8 +52,8 @@ class ReplicasTest {
     void open() throws IOException {
         n1 = ProcessLauncher.ofOneUid(Directories.below(root.resolve("n1"), root.resolve("r1")));
         n2 = ProcessLauncher.ofOneUid(Directories.below(root.resolve("n2"), root.resolve("r2")));
-        home = n1.home(ADA).orElseThrow();
-        replica = n2.home(ADA).orElseThrow().resolveSibling(".replica.ada");
+        home = n1.home(ADA);
+        replica = n2.home(ADA).resolveSibling(".replica.ada");
         Files.createDirectories(home);
     }
 
@@ -75,7 +75,6 @@ class ReplicasTest {
                 OutputStream toHome = Channels.newOutputStream(back.sink())) {
             threads.submit(() -> {
                 n1.replicas()
-                        .orElseThrow()
                         .serve(
                                 n1.copies().find(ADA, Kind.HOME),
                                 ADA,
@@ -83,7 +82,7 @@ class ReplicasTest {
                                 Channels.newOutputStream(there.sink()));
                 return null;
             });
-            return receiving.over(n2.replicas().orElseThrow(), fromHome, toHome);
+            return receiving.over(n2.replicas(), fromHome, toHome);
         }
     }
 
@@ -160,14 +159,14 @@ class ReplicasTest {
     void a_restore_makes_the_replica_the_home_and_sets_the_old_directory_aside() throws Exception {
         Files.writeString(home.resolve("note"), "dear");
         copy();
-        Path there = n2.home(ADA).orElseThrow();
+        Path there = n2.home(ADA);
         Files.createDirectories(there);
         Files.writeString(there.resolve("of before"), "kept");
-        n2.replicas().orElseThrow().restore(ADA);
+        n2.replicas().restore(ADA);
         assertThat(there.resolve("note")).hasContent("dear");
         assertThat(there.resolve("of before")).doesNotExist();
-        assertThatThrownBy(() -> n2.replicas().orElseThrow().restore(ADA)).hasMessageContaining("no replica");
-        n2.replicas().orElseThrow().prune(ADA, true, NOW);
+        assertThatThrownBy(() -> n2.replicas().restore(ADA)).hasMessageContaining("no replica");
+        n2.replicas().prune(ADA, true, NOW);
         assertThat(replica).doesNotExist();
         assertThat(there.resolve("note")).hasContent("dear");
     }
@@ -179,8 +178,8 @@ class ReplicasTest {
         Files.writeString(home.resolve(".rsync-filter"), "- /large\n");
         Files.writeString(home.resolve("note"), "before");
         copy();
-        n2.replicas().orElseThrow().restore(ADA);
-        Path there = n2.home(ADA).orElseThrow();
+        n2.replicas().restore(ADA);
+        Path there = n2.home(ADA);
         assertThat(there.resolve("large")).doesNotExist();
         Files.copy(home.resolve("large"), there.resolve("large"), StandardCopyOption.COPY_ATTRIBUTES);
         assertThat(returned()).isFalse();
@@ -203,7 +202,6 @@ class ReplicasTest {
         Files.writeString(home.resolve("note"), "first");
         copy();
         assertThatThrownBy(() -> n2.replicas()
-                        .orElseThrow()
                         .receive(
                                 ADA,
                                 HomeLabel.NONE.with(TRANSFER),
@@ -221,11 +219,11 @@ class ReplicasTest {
         Files.writeString(Files.createDirectory(home.resolve("read-only")).resolve("note"), "dear");
         home.resolve("read-only").toFile().setReadOnly();
         copy();
-        n2.replicas().orElseThrow().prune(ADA, true, NOW);
+        n2.replicas().prune(ADA, true, NOW);
         assertThat(replica.resolve("files")).doesNotExist();
         assertThat(replica.resolve("snapshots/20260102-100000-000/read-only/note"))
                 .hasContent("dear");
-        n2.replicas().orElseThrow().prune(ADA, false, NOW.plus(Duration.ofDays(9)));
+        n2.replicas().prune(ADA, false, NOW.plus(Duration.ofDays(9)));
         assertThat(replica).doesNotExist();
         assertThat(n2.copies().all()).isEmpty();
         home.resolve("read-only").toFile().setWritable(true);
@@ -245,7 +243,7 @@ class ReplicasTest {
         Files.writeString(
                 Files.createDirectories(replica.resolve("files/.~tmp~")).resolve("large"), "half");
         Files.writeString(replica.resolve("files/note"), "dear");
-        n2.replicas().orElseThrow().prune(ADA, false, NOW);
+        n2.replicas().prune(ADA, false, NOW);
         assertThat(replica.resolve("files/.~tmp~")).doesNotExist();
         assertThat(replica.resolve("files/note")).hasContent("dear");
     }
@@ -268,10 +266,10 @@ class ReplicasTest {
         n1.awaitHome(ADA);
         Path archive = root.resolve("home.tar");
         try (OutputStream to = Files.newOutputStream(archive)) {
-            n1.homes().orElseThrow().pack(ADA, to);
+            n1.homes().pack(ADA, to);
         }
         try (InputStream from = Files.newInputStream(archive)) {
-            n2.homes().orElseThrow().unpack(ADA, from);
+            n2.homes().unpack(ADA, from);
         }
         assertThat(n2.copies().all())
                 .isEqualTo(n1.copies().all())

@@ -1,12 +1,11 @@
 package org.carrel.launch.process;
 
-import org.carrel.launch.Launcher;
 import org.carrel.support.Needs;
 
 @Needs(Needs.Thing.ROOT)
 class RootLauncherTest extends ProcessContract {
     @Override
-    Launcher open(Directories directories) throws Exception {
+    ProcessLauncher open(Directories directories) throws Exception {
         java.nio.file.Files.createDirectories(directories.sessions().getParent());
         return ProcessLauncher.of(
                 directories,

@@ -36,7 +36,7 @@ class StarterLauncherTest extends ProcessContract {
     private Starter starter;
 
     @Override
-    Launcher open(Directories directories) throws Exception {
+    ProcessLauncher open(Directories directories) throws Exception {
         if (starter != null) starter.close();
         Path state =
                 Files.createDirectories(directories.sessions().resolve("..").normalize());

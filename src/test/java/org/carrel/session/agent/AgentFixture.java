@@ -39,6 +39,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
+import org.carrel.launch.Launcher;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.StartResult;
 import org.carrel.support.FakeUsers;
@@ -67,12 +68,14 @@ public final class AgentFixture implements AutoCloseable {
     IdlePolicy idle = IdlePolicy.DEFAULT;
     GroupRules rules = GroupRules.NONE;
     SessionExtras extras = SessionExtras.NONE;
+    Launcher launcher;
 
     public AgentFixture(Path root) throws IOException {
         this.state = root.resolve("state");
         // Use a separate, short path, because the path of a Unix socket is limited to 100 bytes.
         this.run = Files.createTempDirectory(Path.of("/tmp"), "cr");
-        this.machine = new FakeMachine(state);
+        this.machine = new FakeMachine(state, run);
+        this.launcher = machine;
     }
 
     public AgentFixture app(String id, String... command) {
@@ -136,7 +139,7 @@ public final class AgentFixture implements AutoCloseable {
                 "none",
                 Map.of());
         return Agent.open(
-                settings, new Apps(), List.of(machine), List.of(kind), time, extras, users.statuses, failpoint);
+                settings, new Apps(), List.of(launcher), List.of(kind), time, extras, users.statuses, failpoint);
     }
 
     /// A catalog in which each user belongs to one group, named after the user.

@@ -9,6 +9,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.user.Owner;
+import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.session.kind.KindDriver;
 

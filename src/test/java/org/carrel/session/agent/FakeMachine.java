@@ -26,9 +26,12 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
+import org.carrel.launch.AppImages;
+import org.carrel.launch.AttachedServer;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.LocalLauncher;
+import org.carrel.launch.LocalProcesses;
 
 /// A fake launcher whose simulated programs survive agent restarts and listen on real sockets. The first argument of
 /// the command selects the behavior:
@@ -43,7 +46,7 @@ import org.carrel.launch.Launcher;
 /// - "squatted" has its port taken by another process.
 /// - "failing" responds with status 500.
 /// - "saving" reacts to a stop by saving its state until the test ends the program.
-final class FakeMachine implements Launcher {
+final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, AttachedServer {
     static final class FakeProcess {
         final SessionId id;
         final LaunchSpec spec;
@@ -88,8 +91,10 @@ final class FakeMachine implements Launcher {
     volatile CountDownLatch fetching = new CountDownLatch(0);
     private final AtomicLong pids = new AtomicLong(100);
     private final Path root;
+    private final Path run;
 
-    FakeMachine(Path root) {
+    FakeMachine(Path root, Path run) {
+        this.run = run;
         this.root = root;
     }
 
@@ -248,13 +253,34 @@ final class FakeMachine implements Launcher {
     }
 
     @Override
-    public boolean attaches() {
-        return respawns.isPresent();
+    public Path sockets(SessionId id) {
+        return run.resolve(id.value());
     }
 
     @Override
-    public String isolation() {
-        return "none: this is a fake";
+    public Location locate(SessionId id, App app, EndpointType type) throws IOException {
+        if (!attaches()) return LocalLauncher.super.locate(id, app, type);
+        Endpoint server = app.attachment().orElseThrow().server();
+        return new Location(directory(id).toString(), server, server);
+    }
+
+    @Override
+    public Endpoint resolveEndpoint(Endpoint server) {
+        return server;
+    }
+
+    @Override
+    public Optional<String> problem(App app) {
+        return Optional.empty();
+    }
+
+    @Override
+    public <T> Optional<T> capability(Class<T> type) {
+        return type == AttachedServer.class && !attaches() ? Optional.empty() : LocalLauncher.super.capability(type);
+    }
+
+    private boolean attaches() {
+        return respawns.isPresent();
     }
 
     @Override

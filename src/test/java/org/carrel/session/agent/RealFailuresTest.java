@@ -19,6 +19,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.feature.publishing.build.DirectoryLauncher;
+import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.session.StartResult;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.ShinyDriver;

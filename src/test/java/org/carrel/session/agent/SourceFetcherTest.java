@@ -240,10 +240,7 @@ class SourceFetcherTest {
     }
 
     private Path target(String name) {
-        return launcher.home(Role.ITSELF.of("show"))
-                .orElseThrow()
-                .resolve("source")
-                .resolve(name);
+        return launcher.home(Role.ITSELF.of("show")).resolve("source").resolve(name);
     }
 
     private Optional<String> fetch(Path target, String revision, String... prepare) throws Exception {

@@ -13,7 +13,7 @@ import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.SessionId;
-import org.carrel.session.kind.KindDriver.EndpointType;
+import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Probe;
 import org.carrel.session.kind.KindDriver.Secret;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.feature.publishing.build.DirectoryLauncher;
-import org.carrel.session.kind.KindDriver.EndpointType;
+import org.carrel.launch.Launcher.EndpointType;
 import org.junit.jupiter.api.Test;
 
 class WebDriverTest extends KindContract {

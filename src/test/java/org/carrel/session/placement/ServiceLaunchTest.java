@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.http.BufferedFeed;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
 import org.carrel.domain.app.AppId;
@@ -100,7 +101,7 @@ class ServiceLaunchTest {
     }
 
     private List<Step> launch(int replicas) throws InterruptedException {
-        LaunchStepFeed steps = new LaunchStepFeed();
+        BufferedFeed<Step> steps = new BufferedFeed<>(() -> {});
         new ServiceLaunch(REQUEST, replicas, nodes.knownNodes(), nodes, steps).run();
         List<Step> all = new ArrayList<>();
         while (!steps.ended()) steps.next(Duration.ofSeconds(1)).ifPresent(all::add);

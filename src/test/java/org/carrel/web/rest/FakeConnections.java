@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
+import org.carrel.feature.fronts.service.FrontConnectionList;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtFront;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtReplica;
+import org.carrel.feature.fronts.service.FrontConnectionList.State;
 import org.carrel.session.access.FrontClient;
-import org.carrel.session.agent.FrontConnectionList;
-import org.carrel.session.agent.FrontConnectionList.AtFront;
-import org.carrel.session.agent.FrontConnectionList.AtReplica;
-import org.carrel.session.agent.FrontConnectionList.State;
 
 /// The connections of one fake node: a busy connection, a queued connection, and an R process whose client has
 /// disconnected.

@@ -8,6 +8,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.carrel.base.BulkInputStream;
 
 /// Reads from a socket channel with a timeout, which the JDK provides only for network sockets. Closing the stream
@@ -17,9 +18,22 @@ final class ChannelTimeoutInputStream extends BulkInputStream {
     private final Selector selector;
     private final Duration readTimeout;
 
+    private final OptionalLong fixedDeadline;
+
+    /// Limits the wait for the next byte.
+    static ChannelTimeoutInputStream idle(SocketChannel channel, Duration timeout) throws IOException {
+        return new ChannelTimeoutInputStream(channel, timeout, OptionalLong.empty());
+    }
+
+    /// Limits the time for all reads together, so that a server cannot hold the reader by sending slowly or endlessly.
+    static ChannelTimeoutInputStream total(SocketChannel channel, Duration timeout) throws IOException {
+        return new ChannelTimeoutInputStream(channel, timeout, OptionalLong.of(System.nanoTime() + timeout.toNanos()));
+    }
+
     /// @param channel the channel, which no other code may read or write from now on
-    /// @param readTimeout the maximum time to wait for the next byte
-    ChannelTimeoutInputStream(SocketChannel channel, Duration readTimeout) throws IOException {
+    private ChannelTimeoutInputStream(SocketChannel channel, Duration readTimeout, OptionalLong fixedDeadline)
+            throws IOException {
+        this.fixedDeadline = fixedDeadline;
         this.channel = channel;
         this.readTimeout = readTimeout;
         this.selector = Selector.open();
@@ -31,11 +45,11 @@ final class ChannelTimeoutInputStream extends BulkInputStream {
     public int read(byte[] into, int offset, int length) throws IOException {
         if (length == 0) return 0;
         ByteBuffer buffer = ByteBuffer.wrap(into, offset, length);
-        long deadline = System.nanoTime() + readTimeout.toNanos();
+        long deadline = fixedDeadline.orElse(System.nanoTime() + readTimeout.toNanos());
         while (true) {
             int count = channel.read(buffer);
-            if (count != 0) return count;
             long left = (deadline - System.nanoTime()) / 1_000_000;
+            if (count != 0 && (left > 0 || fixedDeadline.isEmpty())) return count;
             if (left <= 0) throw new SocketTimeoutException("no response within " + readTimeout.toSeconds() + " s");
             try {
                 selector.select(left);

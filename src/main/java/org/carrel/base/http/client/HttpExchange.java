@@ -34,6 +34,9 @@ import org.carrel.base.BulkInputStream;
 /// command-line tool. In a cold JVM (serial GC, C1, median of 7 runs), one request takes 560 ms of CPU time with
 /// java.net.http and 140 ms with this class.
 public final class HttpExchange implements Closeable {
+    /// The header line that asks to switch protocols. It replaces the default, `Connection: close`.
+    public static final String UPGRADE = "Connection: Upgrade";
+
     private static final int MAX_LINE = 16 * 1024;
     private static final int MAX_HEADERS = 100;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -136,6 +139,38 @@ public final class HttpExchange implements Closeable {
                 bufferedRequest(head("localhost", method, target, headerLines, content), content)));
     }
 
+    /// Sends a request to a server that may be hostile. Closing the exchange closes the connection.
+    /// @param timeout the time limit for the whole response, including its body
+    public static HttpExchange sendWithin(
+            Duration timeout,
+            SocketChannel channel,
+            String method,
+            String target,
+            List<String> headerLines,
+            byte[] content)
+            throws IOException {
+        bufferedRequest(head("localhost", method, target, headerLines, content), content)
+                .writeTo(Channels.newOutputStream(channel), channel);
+        InputStream in = ChannelTimeoutInputStream.total(channel, timeout);
+        return awaitResponse(new HttpExchange(in, in));
+    }
+
+    /// Sends a request without a body over a socket that may then switch protocols, by `CONNECT` or `Upgrade`. After
+    /// status 101, `body` returns the bytes of the new protocol.
+    public static HttpExchange send(
+            Socket socket, String authority, String method, String target, List<String> headerLines)
+            throws IOException {
+        socket.getOutputStream().write(head(authority, method, target, headerLines, new byte[0]));
+        return awaitResponse(new HttpExchange(socket, socket.getInputStream()));
+    }
+
+    /// Sends a request without a body and reads only the status line. There is no timeout; an interrupt ends the wait.
+    public static int requestStatus(SocketChannel channel, String method, String target, List<String> headerLines)
+            throws IOException {
+        Channels.newOutputStream(channel).write(head("localhost", method, target, headerLines, new byte[0]));
+        return new HttpExchange(channel, Channels.newInputStream(channel)).readStatus();
+    }
+
     private static HttpExchange awaitResponse(HttpExchange exchange) throws IOException {
         try {
             exchange.readHead();
@@ -167,7 +202,8 @@ public final class HttpExchange implements Closeable {
             String authority, String method, String target, List<String> headerLines, byte[] content) {
         StringBuilder head = new StringBuilder(256);
         head.append(method).append(' ').append(target).append(" HTTP/1.1\r\n");
-        head.append("Host: ").append(authority).append("\r\nConnection: close\r\n");
+        head.append("Host: ").append(authority).append("\r\n");
+        if (!method.equals("CONNECT") && !headerLines.contains(UPGRADE)) head.append("Connection: close\r\n");
         for (String field : headerLines) {
             if (field.indexOf('\r') >= 0 || field.indexOf('\n') >= 0)
                 throw new IllegalArgumentException("a header must not contain a line break");
@@ -186,11 +222,8 @@ public final class HttpExchange implements Closeable {
         Socket plain = new Socket();
         Socket socket = plain;
         try {
-            String host = web.host().replace("[", "").replace("]", "");
-            socket.connect(new InetSocketAddress(host, web.port()), (int) CONNECT_TIMEOUT.toMillis());
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout((int) idleTimeout.toMillis());
-            if (web.tls()) socket = startTls(socket, tls, host, web.port());
+            connect(socket, web.host(), web.port(), idleTimeout);
+            if (web.tls()) socket = startTls(socket, tls, web);
             request.writeTo(socket.getOutputStream(), plain);
             return new HttpExchange(socket, socket.getInputStream());
         } catch (IOException | RuntimeException broken) {
@@ -199,10 +232,18 @@ public final class HttpExchange implements Closeable {
         }
     }
 
-    private static Socket startTls(Socket plain, Optional<SSLContext> tls, String host, int port) throws IOException {
+    public static void connect(Socket socket, String host, int port, Duration idleTimeout) throws IOException {
+        socket.connect(new InetSocketAddress(host, port), (int) CONNECT_TIMEOUT.toMillis());
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout((int) idleTimeout.toMillis());
+    }
+
+    /// Starts TLS on a connected socket and verifies that the certificate belongs to the server.
+    public static Socket startTls(Socket plain, Optional<SSLContext> tls, ServerAddress.Web server) throws IOException {
+        String host = server.host().replace("[", "").replace("]", "");
         SSLSocketFactory factory =
                 tls.map(SSLContext::getSocketFactory).orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
-        SSLSocket socket = (SSLSocket) factory.createSocket(plain, host, port, true);
+        SSLSocket socket = (SSLSocket) factory.createSocket(plain, host, server.port(), true);
         SSLParameters parameters = socket.getSSLParameters();
         // By default, an SSLSocket does not verify the host name.
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -215,7 +256,7 @@ public final class HttpExchange implements Closeable {
             throws IOException {
         try {
             request.writeTo(Channels.newOutputStream(channel), channel);
-            ChannelTimeoutInputStream in = new ChannelTimeoutInputStream(channel, idleTimeout);
+            ChannelTimeoutInputStream in = ChannelTimeoutInputStream.idle(channel, idleTimeout);
             return new HttpExchange(in, in);
         } catch (IOException | RuntimeException broken) {
             channel.close();
@@ -236,20 +277,24 @@ public final class HttpExchange implements Closeable {
     private void readHead() throws IOException {
         do {
             headers.clear();
-            String[] parts = readLine().split(" ", 3);
-            if (parts.length < 2 || !parts[0].startsWith("HTTP/1.") || !parts[1].matches("[1-5][0-9][0-9]"))
-                throw new IOException("the server's response is not HTTP");
-            status = Integer.parseInt(parts[1]);
+            status = readStatus();
+            int count = 0;
             for (String line = readLine(); !line.isEmpty(); line = readLine()) {
                 int colon = line.indexOf(':');
-                if (colon <= 0 || headers.size() >= MAX_HEADERS)
-                    throw new IOException("the server's response is malformed");
+                if (colon <= 0 || ++count > MAX_HEADERS) throw new IOException("the server's response is malformed");
                 headers.put(
                         line.substring(0, colon).toLowerCase(Locale.ROOT),
                         line.substring(colon + 1).trim());
             }
-        } while (status < 200);
+        } while (status < 200 && status != 101);
         body = status == 204 || status == 304 ? InputStream.nullInputStream() : openBody();
+    }
+
+    private int readStatus() throws IOException {
+        String[] parts = readLine().split(" ", 3);
+        if (parts.length < 2 || !parts[0].startsWith("HTTP/1.") || !parts[1].matches("[1-5][0-9][0-9]"))
+            throw new IOException("the server's response is not HTTP");
+        return Integer.parseInt(parts[1]);
     }
 
     private InputStream openBody() throws IOException {

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /// The address of the REST API, which is either an HTTP(S) URL or a local Unix socket.
 public sealed interface ServerAddress {
-    /// Returns the value for the `SimulatedHost` header.
+    /// Returns the value for the `Host` header.
     String authority();
 
     /// Returns the address in the form in which a user would type it.

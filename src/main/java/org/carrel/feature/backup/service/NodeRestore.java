@@ -242,7 +242,7 @@ public final class NodeRestore implements AutoCloseable {
         launchers = Launchers.start(Optional.empty(), here, Launchers.uids(here));
         launchers.dropRootPrivileges(here, features);
         launcher = launchers.launcher();
-        HomeFiles files = launcher.homes().orElseThrow();
+        HomeFiles files = launcher.homes();
         Set<Owner> inUse = new HashSet<>(hasSessions ? files.present() : List.of());
         // A directory on this machine is not the user's home if the home is on one of the other nodes.
         inUse.removeIf(owner -> locations.of(owner).filter(others::contains).isPresent());

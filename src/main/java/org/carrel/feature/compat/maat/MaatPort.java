@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.Identities;
 import org.carrel.base.http.Answer;
+import org.carrel.base.http.BufferedFeed;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Handler;
-import org.carrel.base.http.LatestFeed;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
 import org.carrel.cluster.view.View;
@@ -160,7 +160,7 @@ public final class MaatPort implements AutoCloseable {
 
         @Override
         public Feed<View> follow() {
-            return new LatestFeed<>(() -> {});
+            return new BufferedFeed<>(() -> {});
         }
     };
 

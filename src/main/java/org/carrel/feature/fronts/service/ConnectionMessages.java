@@ -8,10 +8,9 @@ import java.util.OptionalDouble;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtFront;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtReplica;
 import org.carrel.session.access.FrontClient;
-import org.carrel.session.agent.FrontConnectionList;
-import org.carrel.session.agent.FrontConnectionList.AtFront;
-import org.carrel.session.agent.FrontConnectionList.AtReplica;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON messages for listing and terminating another node's front connections.

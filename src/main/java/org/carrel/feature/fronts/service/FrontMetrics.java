@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Map;
 import org.carrel.domain.app.AppId;
 import org.carrel.server.metrics.Metrics;
-import org.carrel.session.agent.ChildProcessSupervisor;
 
 /// Registers the metrics of the TCP fronts for `/metrics`.
 public final class FrontMetrics {

@@ -1,7 +1,6 @@
 package org.carrel.feature.fronts.service;
 
 import java.io.IOException;
-import org.carrel.session.agent.FrontConnectionList;
 
 /// The connections to TCP fronts on one node, which can be this node or another one.
 public interface NodeConnections {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import org.carrel.cluster.rpc.NodeMessages;
 import org.carrel.cluster.rpc.RemoteNode;
-import org.carrel.session.agent.FrontConnectionList;
 
 /// Lists and ends the connections to TCP fronts on another node.
 record RemoteNodeConnections(RemoteNode node) implements NodeConnections {

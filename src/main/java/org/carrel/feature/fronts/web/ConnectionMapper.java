@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
+import org.carrel.feature.fronts.service.FrontConnectionList;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtFront;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtReplica;
+import org.carrel.feature.fronts.service.FrontConnectionList.State;
 import org.carrel.session.access.FrontClient;
-import org.carrel.session.agent.FrontConnectionList;
-import org.carrel.session.agent.FrontConnectionList.AtFront;
-import org.carrel.session.agent.FrontConnectionList.AtReplica;
-import org.carrel.session.agent.FrontConnectionList.State;
 import org.jspecify.annotations.Nullable;
 
 /// Combines the two reports about each front connection: one from the gateway, and one from the node that runs the

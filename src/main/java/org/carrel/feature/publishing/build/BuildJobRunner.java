@@ -8,13 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.PublishingRules;
-import org.carrel.feature.publishing.model.Variables;
 import org.carrel.feature.publishing.service.BuildContext;
 import org.carrel.feature.publishing.service.BuildLog;
 import org.carrel.feature.publishing.service.PublishRefusal;
@@ -23,7 +23,7 @@ import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.PrivateEnvironment;
 
 /// Runs the jobs of one build. Each job runs in `job.sh` as its own temporary system user, and leaves behind only the
@@ -31,7 +31,7 @@ import org.carrel.launch.PrivateEnvironment;
 /// @param tools the tool versions that the build uses
 record BuildJobRunner(
         BackgroundWorkloads errands,
-        Launcher launcher,
+        LocalLauncher launcher,
         ToolDirectory directory,
         Map<Tool, DottedVersion> tools,
         BuildContext context,
@@ -108,6 +108,6 @@ record BuildJobRunner(
                 Map.of(),
                 new ResourceLimits(CPU_SHARE, 0, rules.buildMemoryBytes()));
         return PrivateEnvironment.wrap(
-                spec, step.hasSecrets() ? Variables.withDefaults(context.secrets()) : Map.of(), jobDirectory);
+                spec, step.hasSecrets() ? Published.withDefaults(context.secrets()) : Map.of(), jobDirectory);
     }
 }

@@ -18,7 +18,7 @@ import org.carrel.feature.publishing.service.BuildContext;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Toolchain;
 import org.carrel.launch.BackgroundWorkloads;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.LocalLauncher;
 
 /// Builds and runs published apps with the R and Python installations on this machine. The installations are not
 /// examined until the first app is published or started.
@@ -26,7 +26,7 @@ public final class LocalToolchain implements Toolchain {
     /// The memory reserved for the static file server, which is enough for a few dozen connections.
     private static final long STATIC_SERVER_MEMORY = 32L << 20;
 
-    private final Launcher launcher;
+    private final LocalLauncher launcher;
     private final BackgroundWorkloads errands;
     private final MachineTools machine;
     private final ToolDirectory directory;
@@ -34,7 +34,7 @@ public final class LocalToolchain implements Toolchain {
     private final InstantSource time;
 
     LocalToolchain(
-            Launcher launcher,
+            LocalLauncher launcher,
             BackgroundWorkloads errands,
             MachineTools machine,
             Path published,
@@ -54,7 +54,12 @@ public final class LocalToolchain implements Toolchain {
     /// @param run the directory for sockets
     /// @param published a directory owned by Carrel, which other users can traverse but not list
     public static LocalToolchain open(
-            Launcher launcher, Path jobDirectory, Path run, Path published, PublishingRules rules, InstantSource time)
+            LocalLauncher launcher,
+            Path jobDirectory,
+            Path run,
+            Path published,
+            PublishingRules rules,
+            InstantSource time)
             throws IOException {
         return new LocalToolchain(
                 launcher,

@@ -72,14 +72,6 @@ public record Variables(Map<String, Variable> byName) {
         return values;
     }
 
-    /// Adds the variable that Posit Connect sets for R's config package, unless the publisher has set it. Source: that
-    /// package's vignette "Using config with Posit Connect".
-    public static Map<String, SecretValue> withDefaults(Map<String, SecretValue> values) {
-        Map<String, SecretValue> all = new HashMap<>(values);
-        all.putIfAbsent("R_CONFIG_ACTIVE", new SecretValue("rsconnect"));
-        return all;
-    }
-
     public List<String> removedSince(Instant time) {
         return byName.entrySet().stream()
                 .filter(each -> each.getValue().value().isEmpty()

@@ -59,7 +59,7 @@ class HomeRestoreTest {
     @BeforeEach
     void open() throws IOException {
         launcher = ProcessLauncher.ofOneUid(Directories.below(state, state.resolve("r")));
-        files = launcher.homes().orElseThrow();
+        files = launcher.homes();
         home = state.resolve("homes/ada");
     }
 

@@ -8,11 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.app.FrontRules;
-import org.carrel.session.agent.ChildProcessGauge;
-import org.carrel.session.agent.ChildProcessSupervisor;
-import org.carrel.session.agent.FrontConnectionList.AtFront;
-import org.carrel.session.agent.FrontConnectionList.AtReplica;
-import org.carrel.session.agent.FrontConnectionList.State;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtFront;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtReplica;
+import org.carrel.feature.fronts.service.FrontConnectionList.State;
 import org.carrel.session.kind.RawRserveClient;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
@@ -168,7 +166,7 @@ class ConnectionProcessesTest {
                     "its client is gone",
                     () -> bench.children.gauge().sample().stream().allMatch(AtReplica::left));
             assertThat(isAlive(child)).isTrue();
-            try (ChildProcessSupervisor next = bench.agent.superviseChildren(Map::of)) {
+            try (ChildProcessSupervisor next = new ChildProcessSupervisor(bench.agent, bench.appCatalog, Map::of)) {
                 Await.until("its R is ended", () -> !isAlive(child));
                 Await.until("it is counted", () -> next.terminatedOnDisconnect() == 1);
             }

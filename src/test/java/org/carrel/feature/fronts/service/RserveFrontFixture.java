@@ -33,7 +33,6 @@ import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.session.agent.Agent;
 import org.carrel.session.agent.AgentSettings;
-import org.carrel.session.agent.ChildProcessSupervisor;
 import org.carrel.session.agent.SteadyClock;
 import org.carrel.session.kind.RserveDriver;
 import org.carrel.support.Await;
@@ -49,6 +48,7 @@ final class RserveFrontFixture implements AutoCloseable {
     final Agent agent;
     final Fronts fronts;
     final ChildProcessSupervisor children;
+    final AppCatalog appCatalog;
     private final ConnectionLimiters connectionLimiters = new ConnectionLimiters();
     private final List<Fronts> others = new ArrayList<>();
     private final RserveDriver kind = new RserveDriver();
@@ -82,7 +82,7 @@ final class RserveFrontFixture implements AutoCloseable {
         run = Files.createTempDirectory(Path.of("/tmp"), "cr");
         launcher = ProcessLauncher.ofOneUid(Directories.below(state, run));
         app = app(kind, perNode, rules);
-        AppCatalog appCatalog = () -> List.of(new AppCatalog.Entry(app, kind.startProblem(app)));
+        appCatalog = () -> List.of(new AppCatalog.Entry(app, kind.startProblem(app)));
         AgentSettings settings = AgentSettings.of(
                 new NodeName("n1"),
                 "test",
@@ -92,7 +92,7 @@ final class RserveFrontFixture implements AutoCloseable {
                 launcher.isolation());
         agent = Agent.open(
                 settings, appCatalog, List.of(launcher), List.of(kind), SteadyClock.from(InstantSource.system()));
-        children = agent.superviseChildren(connectionLimiters.clients()::bySocketInode);
+        children = new ChildProcessSupervisor(agent, appCatalog, connectionLimiters.clients()::bySocketInode);
         fronts = new Fronts(
                 appCatalog, _ -> true, agent, agent, connectionLimiters, Optional.empty(), locks, (id, counts) -> {});
         fronts.open();

@@ -105,7 +105,7 @@ final class HomeClusterFixture implements AutoCloseable {
             registry = new HomeRegistry(name, store, users);
             registry.followRenames(disk.resolve("home"), false);
             homes = new LocalHomes(registry, key -> Optional.of(key.owner()));
-            ReplicaFiles files = launcher.replicas().orElseThrow();
+            ReplicaFiles files = launcher.replicas();
             DiskReserve reserve = new DiskReserve(LIMITS.freePercent(), () -> freeSpace.freePercent());
             replicas = new LocalReplicaService(
                     homes, id, launcher.copies(), files, disk.resolve("home"), LIMITS, reserve, board, clock);
@@ -115,8 +115,7 @@ final class HomeClusterFixture implements AutoCloseable {
                     new HomeReconciler.Parts(
                             name, Optional.of(homes), Optional.of(replicator), users, launcher.copies(), board, clock),
                     Duration.ofDays(1));
-            homeService = new LocalHomeService(
-                    homes, launcher.homes().orElseThrow(), launcher.copies(), board, this::at, clock);
+            homeService = new LocalHomeService(homes, launcher.homes(), launcher.copies(), board, this::at, clock);
             machines.put(name, this);
         }
 
@@ -158,7 +157,7 @@ final class HomeClusterFixture implements AutoCloseable {
         }
 
         Path home(Owner user) {
-            return launcher.home(user).orElseThrow();
+            return launcher.home(user);
         }
 
         Path replicaDirectory() {
@@ -245,12 +244,12 @@ final class HomeClusterFixture implements AutoCloseable {
 
         byte[] backUpHome() throws Exception {
             ByteArrayOutputStream archive = new ByteArrayOutputStream();
-            launcher.homes().orElseThrow().packInUse(ADA, archive);
+            launcher.homes().packInUse(ADA, archive);
             return archive.toByteArray();
         }
 
         void restoreHome(byte[] archive) throws Exception {
-            launcher.homes().orElseThrow().unpack(ADA, new ByteArrayInputStream(archive));
+            launcher.homes().unpack(ADA, new ByteArrayInputStream(archive));
         }
 
         Machine restart() throws Exception {

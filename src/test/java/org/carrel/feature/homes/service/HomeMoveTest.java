@@ -66,12 +66,7 @@ class HomeMoveTest {
                     new HomeRegistry(this.name, Stores.inMemory(InstantSource.system()), Accounts.BY_NAME),
                     key -> Optional.of(key.owner()));
             homeService = new LocalHomeService(
-                    homes,
-                    launcher.homes().orElseThrow(),
-                    launcher.copies(),
-                    board,
-                    HomeMoveTest.this::at,
-                    InstantSource.system());
+                    homes, launcher.homes(), launcher.copies(), board, HomeMoveTest.this::at, InstantSource.system());
             exposedService = homeService;
             nodes.put(this.name, this);
         }

@@ -142,7 +142,7 @@ class ReplicationTest {
     void a_concurrent_second_restore_is_rejected() throws Exception {
         Machine second = replicatedNote("dear");
         lab.cutOff(n1);
-        ReplicaFiles files = second.launcher.replicas().orElseThrow();
+        ReplicaFiles files = second.launcher.replicas();
         List<Answer<?>> clicks = new ArrayList<>();
         AtomicReference<LocalReplicaService> service = new AtomicReference<>();
         InvocationHandler clickingAgain = (_, method, arguments) -> {

@@ -1,4 +1,4 @@
-package org.carrel.session.agent;
+package org.carrel.feature.fronts.service;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Supplier;
-import org.carrel.cluster.view.Views;
+import org.carrel.feature.fronts.service.FrontConnectionList.AtReplica;
 import org.carrel.launch.ForkingServers.Child;
 import org.carrel.session.access.FrontClient;
-import org.carrel.session.agent.FrontConnectionList.AtReplica;
+import org.carrel.session.agent.Agent;
+import org.carrel.session.agent.ForkingSession;
 import org.jspecify.annotations.Nullable;
 
 /// Measures, on demand, the resource usage of the child processes that serve individual connections.
@@ -24,19 +25,13 @@ public final class ChildProcessGauge {
 
     private record CpuSample(Map<Long, Long> cpuNanos, long at) {}
 
-    private final AgentContext agentContext;
-    private final Views views;
+    private final Agent agent;
     private final ChildProcessSupervisor supervisor;
     private final Supplier<Map<Long, FrontClient>> clients;
     private CpuSample lastSample = new CpuSample(Map.of(), System.nanoTime() - 2 * MAX_SAMPLE_INTERVAL.toNanos());
 
-    ChildProcessGauge(
-            AgentContext agentContext,
-            Views views,
-            ChildProcessSupervisor supervisor,
-            Supplier<Map<Long, FrontClient>> clients) {
-        this.agentContext = agentContext;
-        this.views = views;
+    ChildProcessGauge(Agent agent, ChildProcessSupervisor supervisor, Supplier<Map<Long, FrontClient>> clients) {
+        this.agent = agent;
         this.supervisor = supervisor;
         this.clients = clients;
     }
@@ -44,7 +39,7 @@ public final class ChildProcessGauge {
     /// Returns the usage of at most `FrontConnectionList.MAX_LISTED` child processes. Blocks briefly if CPU time
     /// has not been measured recently.
     public synchronized List<AtReplica> sample() throws IOException, InterruptedException {
-        List<ForkingSession> replicas = ForkingSession.findAll(agentContext, views);
+        List<ForkingSession> replicas = agent.forkingSessions();
         if (replicas.isEmpty()) return List.of();
         long age = System.nanoTime() - lastSample.at();
         if (age > MAX_SAMPLE_INTERVAL.toNanos()) {

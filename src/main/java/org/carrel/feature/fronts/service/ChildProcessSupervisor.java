@@ -1,4 +1,4 @@
-package org.carrel.session.agent;
+package org.carrel.feature.fronts.service;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -15,7 +15,6 @@ import java.util.function.Supplier;
 import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
-import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
@@ -25,6 +24,8 @@ import org.carrel.launch.ForkingServers;
 import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.ForkingServers.Connection;
 import org.carrel.session.access.FrontClient;
+import org.carrel.session.agent.Agent;
+import org.carrel.session.agent.ForkingSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +45,7 @@ public final class ChildProcessSupervisor implements AutoCloseable {
     ///     connected
     private record ConnectionState(Optional<FrontClient> client, Optional<Long> disconnectedAt) {}
 
-    private final AgentContext agentContext;
-    private final Views views;
+    private final Agent agent;
     private final AppCatalog appCatalog;
     private final Supplier<Map<Long, FrontClient>> clients;
     private final Map<Long, ConnectionState> connections = new ConcurrentHashMap<>();
@@ -55,22 +55,19 @@ public final class ChildProcessSupervisor implements AutoCloseable {
     private final Thread thread;
     private String lastError = "";
 
-    ChildProcessSupervisor(
-            AgentContext agentContext, Views views, AppCatalog appCatalog, Supplier<Map<Long, FrontClient>> clients) {
-        this.agentContext = agentContext;
-        this.views = views;
+    /// Starts supervising.
+    /// @param clients supplies the connected clients, keyed by the kernel's socket number for Carrel's end of each
+    ///     connection
+    public ChildProcessSupervisor(Agent agent, AppCatalog appCatalog, Supplier<Map<Long, FrontClient>> clients) {
+        this.agent = agent;
         this.appCatalog = appCatalog;
         this.clients = clients;
-        this.thread = Threads.unstarted("agent children", this::run);
-    }
-
-    void open() {
-        thread.start();
+        this.thread = Threads.start("agent children", this::run);
     }
 
     /// Returns a gauge that measures the resource usage of the running child processes.
     public ChildProcessGauge gauge() {
-        return new ChildProcessGauge(agentContext, views, this, clients);
+        return new ChildProcessGauge(agent, this, clients);
     }
 
     /// Returns the number of child processes that were terminated because their clients had disconnected.
@@ -85,11 +82,11 @@ public final class ChildProcessSupervisor implements AutoCloseable {
 
     private void run() throws InterruptedException {
         long swept = System.nanoTime();
-        try (Feed<View> updates = views.follow()) {
+        try (Feed<View> updates = agent.follow()) {
             while (!updates.ended()) {
                 Thread.sleep(CHECK_INTERVAL);
                 try {
-                    List<ForkingSession> replicas = ForkingSession.findAll(agentContext, views);
+                    List<ForkingSession> replicas = agent.forkingSessions();
                     check(replicas);
                     if (System.nanoTime() - swept > CLEANUP_INTERVAL.toNanos()) {
                         cleanUp(replicas);
@@ -216,7 +213,7 @@ public final class ChildProcessSupervisor implements AutoCloseable {
     /// Terminates the child process with the given PID.
     /// @return false if no such process is serving a connection
     public boolean terminate(long pid) throws IOException {
-        for (ForkingSession replica : ForkingSession.findAll(agentContext, views)) {
+        for (ForkingSession replica : agent.forkingSessions()) {
             Optional<Child> child = replica.child(one -> one.pid() == pid);
             if (child.isEmpty()) continue;
             replica.forks().end(replica.handle(), child.get().connection());

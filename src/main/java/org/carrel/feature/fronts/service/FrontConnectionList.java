@@ -1,4 +1,4 @@
-package org.carrel.session.agent;
+package org.carrel.feature.fronts.service;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,0 +1,21 @@
+package org.carrel.launch;
+
+import java.util.Optional;
+import org.carrel.domain.app.App;
+import org.carrel.domain.machine.Endpoint;
+
+/// The capability of a launcher that attaches sessions to a server that Carrel did not start. The server starts a
+/// session's process on demand, so the process can be suspended and replaced.
+public interface AttachedServer {
+    /// The prefix of the 503 response that an endpoint from `resolveEndpoint` sends when the server behind it is
+    /// unreachable.
+    String SERVER_UNREACHABLE_PREFIX = "RStudio Server doesn't answer at ";
+
+    /// Returns the endpoint through which Carrel connects to an already running server.
+    /// @param server the endpoint in the app's settings
+    Endpoint resolveEndpoint(Endpoint server);
+
+    /// Returns the reason why a supported app cannot start now and what to do, or empty if it can start. This
+    /// method may block briefly.
+    Optional<String> problem(App app);
+}

@@ -1,0 +1,64 @@
+package org.carrel.launch;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.carrel.domain.app.App;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.session.SessionId;
+/// A launcher whose sessions' files are on this machine, under the same paths for the app and for Carrel.
+
+public interface LocalLauncher extends Launcher, StartupFiles {
+    /// A session that has this startup file runs in a working copy.
+    String WORKING_COPY_SCRIPT = "copy.pl";
+
+    /// Returns the session's directory; see `Location.directory`.
+    Path directory(SessionId id);
+
+    /// Returns the private directory that contains the session's socket.
+    Path sockets(SessionId id);
+
+    /// Returns the file to which the session's standard output and standard error are appended. The agent may read
+    /// and truncate the file, but the session's user may not.
+    Path log(SessionId id);
+
+    /// The file in which `clean` leaves what the session wrote to its working copy, in the format of `collect.pl`. The
+    /// agent may read and truncate the file.
+    default Optional<Path> writtenFiles(SessionId id) {
+        return Optional.empty();
+    }
+
+    default Endpoint socket(SessionId id) {
+        return new Endpoint.Unix(sockets(id).resolve("s").toString());
+    }
+
+    @Override
+    default Location locate(SessionId id, App app, EndpointType type) throws IOException {
+        Endpoint endpoint = switch (type) {
+            case SOCKET -> socket(id);
+            case PORT -> new Endpoint.Tcp(freePort());
+        };
+        return new Location(directory(id).toString(), endpoint, endpoint);
+    }
+
+    @Override
+    default WorkloadLog output(SessionId id) {
+        return new LogFile(log(id));
+    }
+
+    @Override
+    default boolean hasFile(SessionId id, String name) {
+        return Files.exists(directory(id).resolve(name));
+    }
+
+    /// Returns a port that is currently free. The readiness check verifies that the session owns the port before
+    /// any traffic is sent to it.
+    private static int freePort() throws IOException {
+        try (ServerSocket trial = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return trial.getLocalPort();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package org.carrel.launch;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.session.Handle;
+
+/// The capability of a launcher whose workloads are processes on this machine.
+public interface LocalProcesses {
+    /// Returns the pid of the workload's main process for display, or empty if it is unknown.
+    OptionalLong pid(Handle handle);
+
+    /// Restores the normal priority of a workload that has become ready. Workloads start at a lower priority on
+    /// machines where the priority can be raised again.
+    default void onReady(Handle handle) throws IOException {}
+
+    /// Returns the activity that the workload records in its status files, if it keeps such files.
+    default Optional<Activity> activity(Handle handle) throws IOException {
+        return Optional.empty();
+    }
+
+    /// @param working whether the workload is computing, even if no user is connected
+    /// @param saving whether the workload is saving its state before it exits
+    /// @param lastUse when the user last used the workload, if known
+    /// @param project the directory of the current project, for display
+    record Activity(boolean working, boolean saving, Optional<Instant> lastUse, Optional<String> project) {}
+
+    /// Determines who is listening on a loopback port. Another process may have bound the port first, and would
+    /// then receive the users' requests. The check fails closed: a launcher that cannot identify the listener
+    /// returns `STRANGER`.
+    default Listener listener(Handle handle, Endpoint.Tcp endpoint) throws IOException {
+        return Listener.STRANGER;
+    }
+
+    /// The owner of a listening loopback port, relative to a workload.
+    enum Listener {
+        NOBODY,
+        WORKLOAD,
+        STRANGER
+    }
+}

@@ -1,0 +1,20 @@
+package org.carrel.launch;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.carrel.domain.user.Owner;
+
+/// The capability of a launcher whose users' homes are directories on this machine.
+public interface UserHomes {
+    /// Returns the user's home directory, which is created with the user's first workload.
+    Path home(Owner user);
+
+    /// Waits until the user's home is accessible, and creates the home if it is missing. This can take as long as a
+    /// disk needs to spin up, and does not count as part of a start.
+    /// @throws LaunchException if the home is not accessible
+    void awaitHome(Owner user) throws LaunchException, InterruptedException;
+
+    /// Returns the paths of users' files whose disk or file server is not responding.
+    List<String> hungFiles() throws IOException;
+}
