@@ -28,21 +28,17 @@ public final class BackgroundWorkloads {
 
     private final LocalLauncher launcher;
     private final Path markerDirectory;
-    private final Path run;
 
-    private BackgroundWorkloads(LocalLauncher launcher, Path markerDirectory, Path run) {
+    private BackgroundWorkloads(LocalLauncher launcher, Path markerDirectory) {
         this.launcher = launcher;
         this.markerDirectory = markerDirectory;
-        this.run = run;
     }
 
     /// Opens the runner and removes leftover workloads. Call this method before the agent starts, because the agent
     /// would treat them as unknown sessions.
     /// @param markerDirectory the directory for the marker files of running workloads, which is created if missing
-    /// @param run the parent directory of the sockets
-    public static BackgroundWorkloads open(LocalLauncher launcher, Path markerDirectory, Path run) throws IOException {
-        BackgroundWorkloads workloads =
-                new BackgroundWorkloads(launcher, Files.createDirectories(markerDirectory), run);
+    public static BackgroundWorkloads open(LocalLauncher launcher, Path markerDirectory) throws IOException {
+        BackgroundWorkloads workloads = new BackgroundWorkloads(launcher, Files.createDirectories(markerDirectory));
         workloads.removeLeftovers();
         return workloads;
     }
@@ -68,9 +64,7 @@ public final class BackgroundWorkloads {
         SessionId id = SessionId.of(RandomBytes.next(10));
         Files.createFile(markerDirectory.resolve(id.value()));
         try {
-            Endpoint unused =
-                    new Endpoint.Unix(run.resolve(id.value()).resolve("s").toString());
-            return new RunningWorkload(id, launcher.launch(spec.apply(id, unused)));
+            return new RunningWorkload(id, launcher.launch(spec.apply(id, launcher.socket(id))));
         } catch (LaunchException | InterruptedException | RuntimeException failed) {
             endOrWarn(id, Optional.empty());
             throw failed;

@@ -57,8 +57,7 @@ public final class AppServices {
                 processLauncher,
                 app -> kinds.findProblem(app, launchers),
                 settings.node().labels(),
-                StateDirectory.AGENT.in(settings).resolve("fetches"),
-                settings.storage().runDirectory()));
+                StateDirectory.AGENT.in(settings).resolve("fetches")));
         catalog = sources;
     }
 

@@ -70,12 +70,7 @@ final class PublishingStartup implements Feature.Startup {
                 rules.sizeBytes(),
                 2 * settings.http().limits().diskReserveBytes());
         toolchain = LocalToolchain.open(
-                node.apps.processLauncher,
-                StateDirectory.AGENT.in(settings).resolve("builds"),
-                settings.storage().runDirectory(),
-                unpacked,
-                rules,
-                time);
+                node.apps.processLauncher, StateDirectory.AGENT.in(settings).resolve("builds"), unpacked, rules, time);
         files = new ReleaseFiles(unpacked, archives, time);
         keeper = node.closer.add(new ReleaseFetcher(store, archives, files, toolchain, others, runsSessions()));
         catalog = new PublishedCatalog(new PublishedCatalog.Parts(

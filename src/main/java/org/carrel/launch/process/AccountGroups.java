@@ -3,9 +3,7 @@ package org.carrel.launch.process;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
@@ -15,14 +13,14 @@ import org.carrel.launch.process.SystemAccounts.Account;
 
 /// Looks up the supplementary groups of a system account. Source: getgrouplist(3).
 final class AccountGroups {
-    private static final MethodHandle GETGROUPLIST = list();
+    private static final MethodHandle GETGROUPLIST =
+            Libc.function("getgrouplist", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, ADDRESS));
 
     private AccountGroups() {}
 
     /// Returns at most `ContainerSpec.MAX_GROUPS` group IDs, excluding the root group.
-    @SuppressWarnings("restricted")
     static List<Integer> of(Account account) {
-        try (Arena arena = Arena.ofConfined()) {
+        return Libc.call(arena -> {
             MemorySegment groups = arena.allocate(JAVA_INT, ContainerSpec.MAX_GROUPS);
             MemorySegment count = arena.allocateFrom(JAVA_INT, ContainerSpec.MAX_GROUPS);
             int found =
@@ -33,18 +31,6 @@ final class AccountGroups {
                     .filter(group -> group > 0 && group != account.gid())
                     .boxed()
                     .toList();
-        } catch (RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle list() {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("getgrouplist"),
-                FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, ADDRESS));
+        });
     }
 }

@@ -35,38 +35,31 @@ final class NativeCalls {
     /// This is the only one of these constants that depends on the architecture.
     private static final int O_NOFOLLOW = System.getProperty("os.arch").equals("aarch64") ? 0x8000 : 0x20000;
 
-    private static final Linker LINKER = Linker.nativeLinker();
     private static final MemoryLayout CALL_STATE = Linker.Option.captureStateLayout();
     private static final VarHandle ERRNO = CALL_STATE.varHandle(PathElement.groupElement("errno"));
     private static final Linker.Option KEEP_ERRNO = Linker.Option.captureCallState("errno");
 
-    private static final MethodHandle SYSCALL = handle(
+    private static final MethodHandle SYSCALL = Libc.function(
             "syscall",
             FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
             KEEP_ERRNO,
             Linker.Option.firstVariadicArg(1));
     private static final MethodHandle KILL =
-            handle("kill", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT), KEEP_ERRNO);
-    private static final MethodHandle CLOSE = handle("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+            Libc.function("kill", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT), KEEP_ERRNO);
+    private static final MethodHandle CLOSE = Libc.function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle SETPRIORITY =
-            handle("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT), KEEP_ERRNO);
+            Libc.function("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT), KEEP_ERRNO);
 
-    private static final MethodHandle OPEN = handle(
+    private static final MethodHandle OPEN = Libc.function(
             "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), KEEP_ERRNO, Linker.Option.firstVariadicArg(2));
 
-    private static final MethodHandle GETPAGESIZE = handle("getpagesize", FunctionDescriptor.of(JAVA_INT));
+    private static final MethodHandle GETPAGESIZE = Libc.function("getpagesize", FunctionDescriptor.of(JAVA_INT));
 
     private NativeCalls() {}
 
     /// Returns the kernel's page size, which is usually 4096 but 16384 on some boards.
     static int pageBytes() {
-        try {
-            return (int) GETPAGESIZE.invokeExact();
-        } catch (RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
+        return Libc.call(_ -> (int) GETPAGESIZE.invokeExact());
     }
 
     /// Sends a signal to a process if `isExpectedProcess` confirms its identity. The check runs after a pidfd has
@@ -144,16 +137,6 @@ final class NativeCalls {
     }
 
     static void unpin(int fd) {
-        try {
-            int ignored = (int) CLOSE.invokeExact(fd);
-        } catch (RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static MethodHandle handle(String name, FunctionDescriptor descriptor, Linker.Option... options) {
-        return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), descriptor, options);
+        Libc.call(_ -> (int) CLOSE.invokeExact(fd));
     }
 }

@@ -1,6 +1,5 @@
 package org.carrel.launch.process;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -72,12 +71,9 @@ record PamSession(String service, Account account) {
         if (problem.isPresent()) return problem;
         List<String> noOpCommand = new ArrayList<>(Spawn.dropTo(account.uid(), account.gid(), "--keep-groups"));
         noOpCommand.addAll(List.of("/usr/bin/env", "-i", VARIABLES_PLACEHOLDER, "/bin/true"));
-        ProcessBuilder builder = new ProcessBuilder(command(List.of()))
+        Process trial = SystemCommands.builder(command(List.of()))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .directory(new File("/"));
-        builder.environment().clear();
-        builder.environment().put("PATH", Spawn.PATH);
-        Process trial = builder.start();
+                .start();
         try {
             try (Writer input = trial.outputWriter(StandardCharsets.UTF_8)) {
                 input.write(input(noOpCommand));

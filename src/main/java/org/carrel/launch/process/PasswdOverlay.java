@@ -88,16 +88,18 @@ final class PasswdOverlay {
             if (Files.notExists(own)) return;
             write(session, file, PasswdFiles.refresh(Files.readString(own, StandardCharsets.ISO_8859_1), read(file)));
         }
-        int status = run(List.of(
-                "nsenter",
-                "--mount=/proc/" + leader + "/ns/mnt",
-                "/bin/sh",
-                "-c",
-                REMOUNT_SCRIPT,
-                "carrel-names",
-                session.directory().toString(),
-                etc.toString(),
-                hostNamespace.get()));
+        int status = SystemCommands.run(
+                List.of(
+                        "nsenter",
+                        "--mount=/proc/" + leader + "/ns/mnt",
+                        "/bin/sh",
+                        "-c",
+                        REMOUNT_SCRIPT,
+                        "carrel-names",
+                        session.directory().toString(),
+                        etc.toString(),
+                        hostNamespace.get()),
+                TIMEOUT);
         if (status != 0)
             log.warn("could not update the passwd and group files inside a session pid={} status={}", leader, status);
     }
@@ -115,7 +117,7 @@ final class PasswdOverlay {
             List<String> trial = new ArrayList<>(NAMESPACE);
             String file = etc.resolve(PASSWD).toString();
             trial.addAll(List.of("mount", "--bind", file, file));
-            possible = Optional.of(run(trial) == 0);
+            possible = Optional.of(SystemCommands.run(trial, TIMEOUT) == 0);
             if (!possible.get())
                 log.info("this machine does not allow bind mounts, so programs inside"
                         + " sessions will show numeric uids instead of user names");
@@ -137,20 +139,5 @@ final class PasswdOverlay {
         Files.writeString(fresh, text, StandardCharsets.ISO_8859_1);
         SessionDirectory.chmod(fresh, 0644);
         Files.move(fresh, file(session, file), StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private static int run(List<String> command) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .directory(Path.of("/").toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", Spawn.PATH);
-        Process process = builder.start();
-        try {
-            return process.waitFor(TIMEOUT) ? process.exitValue() : -1;
-        } finally {
-            process.destroyForcibly();
-        }
     }
 }

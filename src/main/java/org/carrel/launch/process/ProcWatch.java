@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.carrel.launch.HostCpuSampler;
 import org.carrel.launch.OsHost;
 import org.carrel.launch.OsMonitor;
 import org.carrel.launch.OsProcess;

@@ -223,13 +223,10 @@ final class RSessions {
         List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", READ_TIMEOUT_SECONDS));
         if (separateUids) command.addAll(Spawn.dropTo(account.uid(), account.gid()));
         command.addAll(List.of("/bin/sh", "-c", READ_PROPERTIES_SCRIPT, "carrel-look", directory.toString()));
-        ProcessBuilder builder = new ProcessBuilder(command)
+        Process process = SystemCommands.builder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .redirectInput(Path.of("/dev/null").toFile())
-                .directory(Path.of("/").toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", Spawn.PATH);
-        Process process = builder.start();
+                .start();
         try (var output = process.getInputStream()) {
             return new String(output.readNBytes(MAX_READ_BYTES), StandardCharsets.UTF_8)
                     .lines()

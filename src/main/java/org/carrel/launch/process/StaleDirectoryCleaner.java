@@ -55,25 +55,8 @@ final class StaleDirectoryCleaner {
         if (!hasStaleDirectories(directory, names[1])) return;
         List<String> command = new ArrayList<>(runAs);
         command.addAll(List.of("/bin/sh", "-c", REMOVE_SCRIPT, "carrel-sweep", directory.toString(), names[1]));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .directory(Path.of("/").toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", Spawn.PATH);
-        Process process = builder.start();
-        try {
-            if (!process.waitFor(TIMEOUT)) {
-                process.destroyForcibly();
-                throw new IOException("cleaning up " + directory + " timed out after " + TIMEOUT);
-            }
-            if (process.exitValue() != 0)
-                log.warn("could not clean up temporary files directory={} status={}", directory, process.exitValue());
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while cleaning up " + directory, e);
-        }
+        int status = SystemCommands.complete(command, TIMEOUT, "cleaning up " + directory);
+        if (status != 0) log.warn("could not clean up temporary files directory={} status={}", directory, status);
     }
 
     /// A quick check that avoids starting a shell unnecessarily. The script repeats the check.

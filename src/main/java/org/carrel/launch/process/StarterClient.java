@@ -1,7 +1,6 @@
 package org.carrel.launch.process;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,33 +30,18 @@ final class StarterClient implements ProcessControl {
 
     @Override
     public SessionLeader start(ProcessSpec job) throws LaunchException, InterruptedException {
-        try {
-            return switch (starter.exchange(new Request.Start(job))) {
-                case Response.Started(var identity) -> identity;
-                case Response.Refused(var message) -> throw new LaunchException(message);
-                case Response other -> throw StarterConnection.unexpectedResponse(other);
-            };
-        } catch (InterruptedIOException e) {
-            throw new InterruptedException(e.getMessage());
-        } catch (IOException e) {
-            throw new LaunchException("could not start the session's process: " + e.getMessage(), e);
-        }
+        return starter.launchStep(
+                        new Request.Start(job), Response.Started.class, "could not start the session's process")
+                .identity();
     }
 
     @Override
     public ContainerHost.RunAs createDirectories(SessionId id, HomeRequest home, Map<String, String> files)
             throws LaunchException, InterruptedException {
-        try {
-            return switch (starter.exchange(new Request.CreateDirectories(id, home, files))) {
-                case Response.DirectoriesCreated(var runAs) -> runAs;
-                case Response.Refused(var message) -> throw new LaunchException(message);
-                case Response other -> throw StarterConnection.unexpectedResponse(other);
-            };
-        } catch (InterruptedIOException e) {
-            throw new InterruptedException(e.getMessage());
-        } catch (IOException e) {
-            throw new LaunchException("could not create the session's directories: " + e.getMessage(), e);
-        }
+        Request request = new Request.CreateDirectories(id, home, files);
+        return starter.launchStep(
+                        request, Response.DirectoriesCreated.class, "could not create the session's directories")
+                .runAs();
     }
 
     @Override

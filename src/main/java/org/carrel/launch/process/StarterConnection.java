@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
 
@@ -26,7 +27,7 @@ final class StarterConnection implements AutoCloseable {
 
     private final Path socket;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
-            task -> Thread.ofPlatform().daemon().name("starter-patience").unstarted(task));
+            task -> Thread.ofPlatform().daemon().name("starter-timeout").unstarted(task));
 
     StarterConnection(Path socket) {
         this.socket = socket;
@@ -39,6 +40,22 @@ final class StarterConnection implements AutoCloseable {
     /// Sends a request that has no result, and waits for its completion.
     void run(Request request) throws IOException {
         requireDone(exchange(request));
+    }
+
+    /// Sends a request that is part of a launch, and that the starter may refuse with a message for the user.
+    /// @param failure the start of the message for any other error
+    <R extends Response> R launchStep(Request request, Class<R> expected, String failure)
+            throws LaunchException, InterruptedException {
+        try {
+            Response response = exchange(request);
+            if (response instanceof Response.Refused(var message)) throw new LaunchException(message);
+            if (!expected.isInstance(response)) throw unexpectedResponse(response);
+            return expected.cast(response);
+        } catch (InterruptedIOException e) {
+            throw new InterruptedException(e.getMessage());
+        } catch (IOException e) {
+            throw new LaunchException(failure + ": " + e.getMessage(), e);
+        }
     }
 
     interface ResponseHandler {

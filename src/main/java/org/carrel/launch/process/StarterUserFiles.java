@@ -2,7 +2,6 @@ package org.carrel.launch.process;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
@@ -19,18 +18,8 @@ import org.carrel.launch.process.StarterMessages.Response;
 record StarterUserFiles(StarterConnection starter) implements UserFiles {
     @Override
     public void awaitHome(HomeRequest request) throws LaunchException, InterruptedException {
-        try {
-            switch (starter.exchange(new Request.AwaitHome(request))) {
-                case Response.Done() -> {}
-                case Response.Refused(var message) -> throw new LaunchException(message);
-                case Response other -> throw StarterConnection.unexpectedResponse(other);
-            }
-        } catch (InterruptedIOException e) {
-            throw new InterruptedException(e.getMessage());
-        } catch (IOException e) {
-            throw new LaunchException(
-                    "could not access the files of the user " + request.user() + ": " + e.getMessage(), e);
-        }
+        String failure = "could not access the files of the user " + request.user();
+        starter.launchStep(new Request.AwaitHome(request), Response.Done.class, failure);
     }
 
     @Override

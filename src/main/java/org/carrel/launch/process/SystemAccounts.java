@@ -7,7 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
@@ -43,7 +44,6 @@ final class SystemAccounts {
 
     private static final Pattern UID_MIN_PATTERN = Pattern.compile("(?m)^\\s*UID_MIN\\s+([0-9]{1,9})\\b");
 
-    private static final Linker LINKER = Linker.nativeLinker();
     private static final MethodHandle BY_NAME = handle("getpwnam_r", ADDRESS);
     private static final MethodHandle BY_UID = handle("getpwuid_r", JAVA_INT);
 
@@ -85,7 +85,7 @@ final class SystemAccounts {
             if (!NOT_FOUND.contains(failed))
                 throw new IOException("could not look up the system account " + name + " (name service error " + failed
                         + "); try again later");
-            return failed == 0 ? account(entry, found) : Optional.empty();
+            return failed == 0 && found.get(ADDRESS, 0).address() != 0 ? account(entry) : Optional.empty();
         } catch (IOException | RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -98,22 +98,25 @@ final class SystemAccounts {
         return uid >= MIN_UID && uid != NOBODY && !Uids.isInCarrelRange(uid);
     }
 
-    @SuppressWarnings("restricted")
     static Optional<Account> of(int uid) {
-        try (Arena arena = Arena.ofConfined()) {
+        return lookUp(uid, SystemAccounts::account);
+    }
+
+    /// Returns the name of a uid, even if its account has no usable home.
+    static Optional<String> nameOf(int uid) {
+        return lookUp(uid, entry -> Optional.of(text(entry.get(ADDRESS, 0))).filter(name -> !name.isEmpty()));
+    }
+
+    private static <T> Optional<T> lookUp(int uid, Function<MemorySegment, Optional<T>> reader) {
+        return Libc.call(arena -> {
             MemorySegment entry = arena.allocate(ENTRY_BYTES, 8);
             MemorySegment found = arena.allocate(ADDRESS);
             int failed = (int) BY_UID.invokeExact(uid, entry, arena.allocate(BUFFER_BYTES), (long) BUFFER_BYTES, found);
-            return failed == 0 ? account(entry, found) : Optional.empty();
-        } catch (RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
+            return failed == 0 && found.get(ADDRESS, 0).address() != 0 ? reader.apply(entry) : Optional.empty();
+        });
     }
 
-    private static Optional<Account> account(MemorySegment entry, MemorySegment found) {
-        if (found.get(ADDRESS, 0).address() == 0) return Optional.empty();
+    private static Optional<Account> account(MemorySegment entry) {
         String name = text(entry.get(ADDRESS, 0));
         String home = text(entry.get(ADDRESS, HOME_OFFSET));
         if (name.isEmpty() || !home.startsWith("/")) return Optional.empty();
@@ -141,10 +144,7 @@ final class SystemAccounts {
         }
     }
 
-    @SuppressWarnings("restricted")
-    private static MethodHandle handle(String name, java.lang.foreign.MemoryLayout key) {
-        return LINKER.downcallHandle(
-                LINKER.defaultLookup().findOrThrow(name),
-                FunctionDescriptor.of(JAVA_INT, key, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS));
+    private static MethodHandle handle(String name, MemoryLayout key) {
+        return Libc.function(name, FunctionDescriptor.of(JAVA_INT, key, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS));
     }
 }

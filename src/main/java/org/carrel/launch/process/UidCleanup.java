@@ -1,6 +1,5 @@
 package org.carrel.launch.process;
 
-import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,24 +27,7 @@ final class UidCleanup {
             throw new IOException("uid " + uid + " is not one of the uids that Carrel uses for sessions");
         List<String> command = new ArrayList<>(Spawn.dropTo(uid));
         command.addAll(List.of("/bin/sh", "-c", REMOVE_SCRIPT, "carrel-traces", Integer.toString(uid)));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .directory(new File("/"));
-        builder.environment().clear();
-        builder.environment().put("PATH", Spawn.PATH);
-        Process process = builder.start();
-        try {
-            if (!process.waitFor(TIMEOUT)) {
-                process.destroyForcibly();
-                throw new IOException("removing the temporary files of uid " + uid + " timed out");
-            }
-            if (process.exitValue() != 0)
-                throw new IOException("could not remove the temporary files of uid " + uid + "; check /tmp");
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while removing the temporary files of uid " + uid, e);
-        }
+        int status = SystemCommands.complete(command, TIMEOUT, "removing the temporary files of uid " + uid);
+        if (status != 0) throw new IOException("could not remove the temporary files of uid " + uid + "; check /tmp");
     }
 }

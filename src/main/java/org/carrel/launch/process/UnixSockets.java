@@ -71,9 +71,7 @@ final class UnixSockets {
     private UnixSockets() {}
 
     private static MethodHandle handle(String function, FunctionDescriptor shape) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(function), shape, Linker.Option.captureCallState("errno"));
+        return Libc.function(function, shape, Linker.Option.captureCallState("errno"));
     }
 
     /// Returns the listening sockets and their accepted connections.

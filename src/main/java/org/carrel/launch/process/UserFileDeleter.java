@@ -29,21 +29,7 @@ record UserFileDeleter(boolean separateUids) {
                 "find \"$1\" -xdev -mindepth 1 -delete 2>/dev/null && exit 0; chmod -R u+rwx \"$1\"; exec find \"$1\" -xdev -mindepth 1 -delete",
                 "carrel-empty",
                 directory.toString()));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).environment().clear();
-        builder.environment().put("PATH", Spawn.PATH);
-        builder.directory(Path.of("/").toFile());
-        Process process = builder.start();
-        try {
-            if (!process.waitFor(DELETE_TIMEOUT)) {
-                process.destroyForcibly();
-                throw new IOException("deleting the contents of " + directory + " timed out after " + DELETE_TIMEOUT);
-            }
-            if (process.exitValue() != 0)
-                log.warn("could not delete directory contents path={} status={}", directory, process.exitValue());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while deleting the contents of " + directory, e);
-        }
+        int status = SystemCommands.complete(command, DELETE_TIMEOUT, "deleting the contents of " + directory);
+        if (status != 0) log.warn("could not delete directory contents path={} status={}", directory, status);
     }
 }

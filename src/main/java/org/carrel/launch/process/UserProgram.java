@@ -55,12 +55,10 @@ final class UserProgram implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("nice", "-n", "10"));
         if (uid.isPresent()) command.addAll(Spawn.dropTo(uid.getAsInt()));
         command.addAll(program);
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().clear();
-        builder.environment().put("PATH", Spawn.PATH);
+        ProcessBuilder builder = SystemCommands.builder(command);
         builder.environment().put("LC_ALL", "C.UTF-8");
         builder.environment().putAll(environment);
-        builder.directory(Path.of("/").toFile());
+
         return new UserProgram(Path.of(program.getFirst()).getFileName().toString(), builder.start(), errorLines);
     }
 

@@ -73,7 +73,7 @@ public record SocketOwner(int uid, UserPrincipal user) {
     /// Verifies who listens at the other end of a connection. Call this method before sending any data.
     /// @throws ForeignSocketException if an unexpected user is listening
     /// @throws IOException if the user cannot be determined
-    public static void check(Endpoint endpoint, SocketChannel connected) throws IOException {
+    private static void check(Endpoint endpoint, SocketChannel connected) throws IOException {
         Optional<SocketOwner> owner = of(endpoint);
         if (owner.isEmpty()) return;
         UserPrincipal peer =

@@ -96,17 +96,15 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     /// @param problemCheck returns the reason why a downloaded app cannot be started on this node; may block
     /// @param labels this node's labels; an app that requires other labels is not downloaded
     /// @param state the directory in which running downloads are recorded
-    /// @param run the base directory for sockets
     public static DownloadingAppCatalog open(
             AppCatalog appCatalog,
             LocalLauncher launcher,
             Function<App, Optional<String>> problemCheck,
             Map<String, String> labels,
-            Path state,
-            Path run)
+            Path state)
             throws IOException {
         DownloadingAppCatalog appSources = new DownloadingAppCatalog(
-                appCatalog, launcher, problemCheck, labels, SourceFetcher.open(launcher, state, run));
+                appCatalog, launcher, problemCheck, labels, SourceFetcher.open(launcher, state));
         appSources.threads.execute(appSources::run);
         return appSources;
     }

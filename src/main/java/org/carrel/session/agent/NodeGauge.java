@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.carrel.launch.HostCpuSampler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,46 +28,20 @@ final class NodeGauge {
 
     private record Memory(long used, long total) {}
 
-    private final Path proc;
-    private final Path cgroup;
-    private long lastBusy;
-    private long lastTotal;
+    private final Path proc = Path.of("/proc");
+    private final Path cgroup = Path.of("/sys/fs/cgroup");
+    private final HostCpuSampler cpu = new HostCpuSampler();
     private boolean hasLoggedFailure;
-
-    NodeGauge() {
-        this(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
-    }
-
-    NodeGauge(Path proc, Path cgroup) {
-        this.proc = proc;
-        this.cgroup = cgroup;
-    }
 
     Reading read() {
         try {
             Memory memory = memory();
-            return new Reading(cpuPercent(), memory.used(), memory.total(), load1());
+            return new Reading(cpu.percent(text(proc.resolve("stat"))), memory.used(), memory.total(), load1());
         } catch (IOException | RuntimeException e) {
             if (!hasLoggedFailure) log.warn("could not read the node's resource usage cause={}", e.toString());
             hasLoggedFailure = true;
             return Reading.NONE;
         }
-    }
-
-    /// Calculates CPU usage from the first line of /proc/stat, which lists `cpu user nice system idle iowait irq
-    /// softirq steal guest guest_nice` in ticks. Guest time is already included in user time.
-    private double cpuPercent() throws IOException {
-        String[] fields =
-                text(proc.resolve("stat")).lines().findFirst().orElse("").split("\\s+");
-        long total = 0;
-        for (int i = 1; i < Math.min(fields.length, 9); i++) total += Long.parseLong(fields[i]);
-        long idle = Long.parseLong(fields[4]) + Long.parseLong(fields[5]);
-        long busy = total - idle;
-        long spent = total - lastTotal;
-        double percent = lastTotal == 0 || spent <= 0 ? 0 : 100.0 * (busy - lastBusy) / spent;
-        lastBusy = busy;
-        lastTotal = total;
-        return Math.clamp(percent, 0, 100);
     }
 
     private double load1() throws IOException {

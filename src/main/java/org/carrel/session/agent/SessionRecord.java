@@ -67,19 +67,19 @@ record SessionRecord(
     }
 
     SessionRecord launched(Handle launched) {
-        return with(Optional.of(launched), readyAt, end, endedAt);
+        return with(Optional.of(launched), readyAt, end, endedAt, account);
     }
 
     SessionRecord ready(Instant at) {
-        return with(handle, Optional.of(at), end, endedAt);
+        return with(handle, Optional.of(at), end, endedAt, account);
     }
 
     SessionRecord stopping(End reason) {
-        return with(handle, readyAt, Optional.of(reason), endedAt);
+        return with(handle, readyAt, Optional.of(reason), endedAt, account);
     }
 
     SessionRecord ended(End how, Instant at) {
-        return with(handle, readyAt, Optional.of(how), Optional.of(at));
+        return with(handle, readyAt, Optional.of(how), Optional.of(at), account);
     }
 
     /// Records the owner's account, unless the record already has one.
@@ -154,11 +154,6 @@ record SessionRecord(
 
     RunningSession served() {
         return new RunningSession(endpoint, secret, signOn);
-    }
-
-    private SessionRecord with(
-            Optional<Handle> nextHandle, Optional<Instant> ready, Optional<End> nextEnd, Optional<Instant> ended) {
-        return with(nextHandle, ready, nextEnd, ended, account);
     }
 
     private SessionRecord with(

@@ -66,8 +66,8 @@ final class SourceFetcher {
     }
 
     /// Opens the fetcher. See `BackgroundWorkloads.open` for the parameters.
-    static SourceFetcher open(LocalLauncher launcher, Path stateDirectory, Path runDirectory) throws IOException {
-        return new SourceFetcher(launcher, BackgroundWorkloads.open(launcher, stateDirectory, runDirectory));
+    static SourceFetcher open(LocalLauncher launcher, Path stateDirectory) throws IOException {
+        return new SourceFetcher(launcher, BackgroundWorkloads.open(launcher, stateDirectory));
     }
 
     /// Returns the directory name for a source's files, which is a digest of the address, the revision and the

@@ -21,7 +21,6 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.kind.ProxyRules.Host;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 
 /// Runs JupyterLab, Notebook 7 or the classic notebook with the installed kernels. The following behavior was observed
@@ -82,11 +81,6 @@ public final class JupyterDriver implements KindDriver {
     public ProxyRules rules() {
         // Send the public host name, because Jupyter compares it with the Referer and Origin headers.
         return new ProxyRules(Prefix.KEEP, Host.PUBLIC);
-    }
-
-    @Override
-    public EndpointType endpointType(App app) {
-        return EndpointType.SOCKET;
     }
 
     @Override

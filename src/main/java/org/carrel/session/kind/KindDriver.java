@@ -47,7 +47,9 @@ public interface KindDriver {
         return app.storage().isPresent() || app.where().files().orElse(traits().contains(KindTrait.KEEPS_FILES));
     }
 
-    ProxyRules rules();
+    default ProxyRules rules() {
+        return ProxyRules.PLAIN;
+    }
 
     /// Returns the bytes that a non-HTTP server sends at the start of each connection. Such a server is reachable
     /// only through a front, because it would interpret an HTTP request as commands.
@@ -64,7 +66,9 @@ public interface KindDriver {
 
     /// Returns the type of endpoint on which the app listens. A Unix socket is preferred, because other users
     /// cannot reach it.
-    EndpointType endpointType(App app);
+    default EndpointType endpointType(App app) {
+        return EndpointType.SOCKET;
+    }
 
     /// Returns the plan for starting a session. The same arguments must always produce the same plan.
     Plan plan(App app, Site site);
@@ -86,7 +90,9 @@ public interface KindDriver {
 
     /// Asks the app whether it is busy.
     /// @return false if the app cannot report this, in which case its CPU usage decides
-    boolean isWorking(RunningSession served) throws IOException;
+    default boolean isWorking(RunningSession served) throws IOException {
+        return false;
+    }
 
     /// Returns whether the app is saving its state before it exits. Such an app is given time to finish.
     default boolean isSaving(RunningSession served) throws IOException {
@@ -140,7 +146,7 @@ public interface KindDriver {
 
     /// The directory, endpoint and identifiers that the agent assigns to a new session.
     /// @param baseDirectory the session's own directory, which holds its files and `tmp` and belongs to its user
-    /// @param endpoint the unused endpoint that the agent selected
+    /// @param endpoint the address on which the app must listen, which the launcher selected
     /// @param prefix the URL path of the session, `/s/<id>`
     /// @param name the session's name; the owner's next session with the same app and name may resume its state
     record Site(SessionId id, String baseDirectory, Endpoint endpoint, String prefix, Secret secret, String name) {

@@ -17,8 +17,6 @@ import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
-import org.carrel.domain.kind.ProxyRules;
-import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 
 /// Runs Rserve, an R process that forks a child for each connection and uses the QAP protocol instead of HTTP. It
@@ -78,11 +76,6 @@ public final class RserveDriver implements KindDriver {
     }
 
     @Override
-    public ProxyRules rules() {
-        return ProxyRules.PLAIN;
-    }
-
-    @Override
     public Optional<Probe.Greeting> greeting() {
         return Optional.of(GREETING);
     }
@@ -90,11 +83,6 @@ public final class RserveDriver implements KindDriver {
     @Override
     public Optional<String> childDirectories() {
         return Optional.of(WORK + "/conn");
-    }
-
-    @Override
-    public EndpointType endpointType(App app) {
-        return EndpointType.SOCKET;
     }
 
     @Override
@@ -177,11 +165,6 @@ public final class RserveDriver implements KindDriver {
         } catch (IOException | UncheckedIOException none) {
             return Optional.empty(); // The file is missing, or Rserve cannot read it either.
         }
-    }
-
-    @Override
-    public boolean isWorking(RunningSession served) {
-        return false;
     }
 
     @Override

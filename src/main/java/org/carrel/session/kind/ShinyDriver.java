@@ -19,7 +19,6 @@ import org.carrel.domain.kind.ProxyRules.Host;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 
 /// Runs an R Shiny app or an interactive R Markdown document, with one R process per session that listens on a Unix
@@ -79,11 +78,6 @@ public final class ShinyDriver implements KindDriver {
     @Override
     public ProxyRules rules() {
         return new ProxyRules(Prefix.STRIP, Host.PUBLIC, Optional.of(ShinyLink.MARKED));
-    }
-
-    @Override
-    public EndpointType endpointType(App app) {
-        return EndpointType.SOCKET;
     }
 
     @Override

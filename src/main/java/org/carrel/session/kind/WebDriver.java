@@ -14,7 +14,6 @@ import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
-import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
@@ -63,11 +62,6 @@ public final class WebDriver implements KindDriver {
                 KindTrait.RUNS_IN_WORKING_COPY,
                 KindTrait.RUNS_ANY_IMAGE,
                 KindTrait.DETECTS_FRAMEWORKS);
-    }
-
-    @Override
-    public ProxyRules rules() {
-        return ProxyRules.PLAIN;
     }
 
     @Override
@@ -162,11 +156,6 @@ public final class WebDriver implements KindDriver {
         boolean isInCommand = app.command().stream().anyMatch(word -> word.contains(SOCKET) || word.contains(PORT));
         return (isInCommand ? app.command() : app.environment().values())
                 .stream().anyMatch(word -> word.contains(placeholder));
-    }
-
-    @Override
-    public boolean isWorking(RunningSession served) {
-        return false;
     }
 
     @Override

@@ -53,7 +53,7 @@ class DownloadingAppCatalogTest {
 
     private DownloadingAppCatalog open(ProcessLauncher launcher) throws IOException {
         return DownloadingAppCatalog.open(
-                () -> offered, launcher, app -> Optional.empty(), Map.of(), temporary.resolve("notes"), run);
+                () -> offered, launcher, app -> Optional.empty(), Map.of(), temporary.resolve("notes"));
     }
 
     private ProcessLauncher launcher() throws IOException {

@@ -47,7 +47,7 @@ class SourceFetcherTest {
     void open() throws Exception {
         Path run = temporary.resolve("r");
         launcher = ProcessLauncher.ofOneUid(Directories.below(temporary.resolve("state"), run));
-        sourceFetcher = SourceFetcher.open(launcher, temporary.resolve("notes"), run);
+        sourceFetcher = SourceFetcher.open(launcher, temporary.resolve("notes"));
         Path packed = Files.createDirectories(temporary.resolve("packed/show-1.0"));
         Files.writeString(packed.resolve("app.txt"), "first");
         archive = temporary.resolve("show.tar.gz");

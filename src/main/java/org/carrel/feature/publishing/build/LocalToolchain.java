@@ -51,19 +51,13 @@ public final class LocalToolchain implements Toolchain {
     /// Opens the toolchain. Do this before starting the agent, which would not recognize build jobs left by an
     /// earlier process.
     /// @param jobDirectory the directory in which running jobs are recorded
-    /// @param run the directory for sockets
     /// @param published a directory owned by Carrel, which other users can traverse but not list
     public static LocalToolchain open(
-            LocalLauncher launcher,
-            Path jobDirectory,
-            Path run,
-            Path published,
-            PublishingRules rules,
-            InstantSource time)
+            LocalLauncher launcher, Path jobDirectory, Path published, PublishingRules rules, InstantSource time)
             throws IOException {
         return new LocalToolchain(
                 launcher,
-                BackgroundWorkloads.open(launcher, jobDirectory, run),
+                BackgroundWorkloads.open(launcher, jobDirectory),
                 MachineTools.ofThisMachine(),
                 published,
                 rules,

@@ -1,15 +1,15 @@
-package org.carrel.launch.process;
+package org.carrel.launch;
 
 /// Computes the utilization of all cores between two readings of `/proc/stat`. This class is not thread-safe. According
 /// to proc(5), the fields are `cpu user nice system idle iowait irq softirq steal guest guest_nice`, and user time
 /// already includes guest time.
-final class HostCpuSampler {
+public final class HostCpuSampler {
     private long lastBusy;
     private long lastTotal;
 
     /// @param stat the content of `/proc/stat`
     /// @return the utilization from 0 to 100, or 0 for the first reading
-    double percent(String stat) {
+    public double percent(String stat) {
         String[] fields = stat.lines().findFirst().orElse("").split("\\s+");
         if (fields.length < 6) return 0;
         long total = 0;

@@ -1,0 +1,33 @@
+package org.carrel.launch.process;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.invoke.MethodHandle;
+
+/// Finds and calls functions of the C library.
+final class Libc {
+    private Libc() {}
+
+    /// Code that invokes method handles, which are declared to throw anything.
+    interface Call<T> {
+        T run(Arena arena) throws Throwable;
+    }
+
+    @SuppressWarnings("restricted")
+    static MethodHandle function(String name, FunctionDescriptor descriptor, Linker.Option... options) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), descriptor, options);
+    }
+
+    /// Runs the call with native memory that is freed afterwards.
+    static <T> T call(Call<T> call) {
+        try (Arena arena = Arena.ofConfined()) {
+            return call.run(arena);
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
