@@ -18,7 +18,8 @@ class ChoicesReaderTest {
 
     @Test
     void reads_options_and_their_overrides() {
-        App app = new SettingsFixture(directory).file("""
+        App app = new SettingsFixture(directory)
+                .file("""
                 apps:
                   desk:
                     kind: web
@@ -30,7 +31,11 @@ class ChoicesReaderTest {
                           small:
                           large: {title: Large one, memory: 4G, cpu: 2, gpus: 1, groups: [analysts], image: "r:2"}
                       dataset: {options: [iris, cars]}
-                """).settings().apps().getFirst();
+                """)
+                .settings()
+                .catalog()
+                .apps()
+                .getFirst();
         assertThat(app.choices().offered()).extracting(Choice::name).containsExactly("size", "dataset");
         Choice size = app.choices().offered().getFirst();
         assertThat(size.options()).extracting(Choice.Option::title).containsExactly("small", "Large one");

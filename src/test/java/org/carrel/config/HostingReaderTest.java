@@ -36,7 +36,7 @@ class HostingReaderTest {
         SettingsFixture written = new SettingsFixture(app)
                 .file(app.resolve("live/app.R"), "data <- reactiveFileReader(1000, NULL, 'data.csv', read.csv)")
                 .file("apps: {a: {kind: shiny, path: live}, b: {kind: shiny, path: live, working-copy: true}}");
-        assertThat(written.settings().apps())
+        assertThat(written.settings().catalog().apps())
                 .map(it -> it.launching().hosting().workingCopy())
                 .containsExactly(false, true);
         assertThat(HostingReader.ofBundle(app.resolve("live")).workingCopy()).isTrue();
@@ -62,7 +62,7 @@ class HostingReaderTest {
                   implied: {kind: shiny, path: survey}
                   requested: {kind: shiny, path: survey, storage: true}
                 """);
-        assertThat(written.settings().apps())
+        assertThat(written.settings().catalog().apps())
                 .filteredOn(it -> it.storage().isPresent())
                 .extracting(it -> it.id().value())
                 .containsExactly("requested");

@@ -469,6 +469,7 @@ class ShinyProxyImporterTest {
         List<App> apps = new SettingsFixture(directory)
                 .file(imported.settings())
                 .settings()
+                .catalog()
                 .apps();
         assertThat(apps)
                 .extracting(App::demand)
@@ -566,6 +567,7 @@ class ShinyProxyImporterTest {
         assertThat(new SettingsFixture(directory)
                         .file(imported.settings())
                         .settings()
+                        .catalog()
                         .apps())
                 .extracting(app -> app.quota().perUser())
                 .containsExactly(Optional.of(1), Optional.of(3), Optional.empty());
@@ -639,6 +641,7 @@ class ShinyProxyImporterTest {
         assertThat(new SettingsFixture(directory)
                         .file(imported.settings())
                         .settings()
+                        .catalog()
                         .apps())
                 .extracting(app -> app.id() + " "
                         + app.launching().container().orElseThrow().image() + " " + app.description())
@@ -683,6 +686,7 @@ class ShinyProxyImporterTest {
         assertThat(new SettingsFixture(directory)
                         .file(imported.settings())
                         .settings()
+                        .catalog()
                         .apps())
                 .extracting(app -> app.id().value())
                 .containsExactly("uebung-1", "uebung-1-2");
@@ -770,7 +774,7 @@ class ShinyProxyImporterTest {
     /// Asserts that the imported settings load without findings, as in `carrel check`.
     private void assertUsable(ImportResult imported) {
         SettingsFixture written = new SettingsFixture(directory).file(imported.settings());
-        assertThat(written.settings().apps()).hasSize(imported.apps());
+        assertThat(written.settings().catalog().apps()).hasSize(imported.apps());
         assertThat(written.findings()).isEmpty();
     }
 
