@@ -67,7 +67,7 @@ final class ShareCommand extends ApiCommand {
         ShareRequest request = new ShareRequest(viewOnly ? "view" : "work", minutes, maxParticipants.orElse(null));
         ShareLinkInfo link = client.post(sharing + "/links", request, ShareLinkInfo.class);
         if (server.json) printJson(link);
-        else println(link.url());
+        else println(String.valueOf(link.url()));
         return ExitCode.OK.code();
     }
 

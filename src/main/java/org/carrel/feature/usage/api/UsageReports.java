@@ -14,7 +14,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.session.QuotaUsage;
 
 /// Creates usage reports for the whole cluster.
-@FunctionalInterface
+
 public interface UsageReports extends QuotaUsage {
     /// Creates a report, and blocks for at most a few seconds.
     /// @throws IOException if no usage data is available; the message says what to do
