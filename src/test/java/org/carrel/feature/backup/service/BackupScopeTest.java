@@ -118,7 +118,8 @@ class BackupScopeTest {
     /// `location` instead.
     @Test
     void only_the_section_reader_resolves_paths_of_the_settings() throws IOException {
-        assertThat(sourcesMatching("config", "\\b(base|beside)\\s*\\.resolve\\("))
+        String inSettingsReader = "(?s)\\A(?=.*(package org\\.carrel\\.config;|SectionReader)).*";
+        assertThat(sourcesMatching("", inSettingsReader + "\\b(base|beside)\\s*\\.resolve\\("))
                 .containsExactly("SectionReader.java");
     }
 
@@ -131,7 +132,7 @@ class BackupScopeTest {
 
     private static List<String> sourcesMatching(String folder, String regex) throws IOException {
         List<String> found = new ArrayList<>();
-        try (Stream<Path> files = Files.list(SOURCES.resolve(folder))) {
+        try (Stream<Path> files = Files.walk(SOURCES.resolve(folder))) {
             for (Path file : files.filter(Files::isRegularFile).toList())
                 if (Pattern.compile(regex).matcher(Files.readString(file)).find())
                     found.add(file.getFileName().toString());
