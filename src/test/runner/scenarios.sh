@@ -65,7 +65,7 @@ scenario_simulation() {
 scenario_simulate_state() { junit StateSimulatorTest "sim.histories=$(size 10000 20)"; }
 
 # Find the first simulator seed that detects each planted bug.
-scenario_planted_bugs() { need_packages patch && script src/test/sim/mutants/run ${small:+turn}; }
+scenario_planted_bugs() { need_packages patch && script src/test/sim/mutants/run ${small:+fencing client-rejected}; }
 
 # ---- Load
 

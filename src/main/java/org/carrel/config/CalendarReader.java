@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.app.ExpectedUsers;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.domain.machine.SlotToken;
 
 /// Reads the `calendar` setting of a pool or of an app's warm sessions, which lists the times when users are expected.
 public final class CalendarReader {

@@ -55,7 +55,7 @@ public final class Main {
                 new Subcommand("join", CommandGroup.SERVER, 100, () -> new JoinCommand(features)),
                 new Subcommand("accounts", CommandGroup.SERVER, 110, () -> new AccountsCommand(features)),
                 new Subcommand("import", CommandGroup.SERVER, 120, ImportCommand::new),
-                Subcommand.unlisted("simulate", SimulateCommand::new),
+                Subcommand.unlisted("simulate", () -> new SimulateCommand(features)),
                 Subcommand.unlisted("warm", () -> new WarmCommand(features, commands(Optional.empty())))));
         commands.addAll(features.commands());
         return commands;

@@ -53,4 +53,10 @@ public final class FeatureSet implements Iterable<Feature> {
     public Configuration configuration(Optional<Path> file) {
         return Configuration.forThisProcess(file, Map.of(), schema());
     }
+
+    /// Returns the features that also implement an interface. Commands that run without a server use this method
+    /// instead of [Extensions].
+    public <T> List<T> implementing(Class<T> type) {
+        return features.stream().filter(type::isInstance).map(type::cast).toList();
+    }
 }

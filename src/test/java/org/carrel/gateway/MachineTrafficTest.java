@@ -10,8 +10,8 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.service.PoolMachineAdmission;
-import org.carrel.feature.pools.service.Pools.Rented;
 import org.carrel.feature.pools.service.Pools.Wanted.Given;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.EchoSocket;
@@ -59,7 +59,7 @@ class MachineTrafficTest {
         machine = ((Given) pools.requestMachine("rstudio", ADA))
                 .place()
                 .machine()
-                .map(Rented::id)
+                .map(MachineDetails::id)
                 .orElseThrow();
     }
 

@@ -28,7 +28,7 @@ import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.feature.publishing.service.PublishService;
 import org.carrel.feature.usage.NodeLedger;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
@@ -113,7 +113,7 @@ public class FakeNode implements Node, NodeLedger, NodeConnections {
     }
 
     @Override
-    public List<UsageAggregator.Line> tally(UsageQuery query) throws IOException, InterruptedException {
+    public List<UsageLine> tally(UsageQuery query) throws IOException, InterruptedException {
         throw unreachable();
     }
 

@@ -12,14 +12,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.machine.Generation;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.model.EngineGuarantees;
-import org.carrel.feature.pools.model.Generation;
 import org.carrel.feature.pools.model.PoolPlan;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.SlotState;
-import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.feature.pools.service.Pools;
 
 /// One in-memory pool whose machines boot instantly. Each assigned machine is replaced until the pool reaches its
@@ -179,7 +180,7 @@ public final class FakePools implements Pools {
         return new Place(
                 slot,
                 new SlotState.Ready(token, NOW),
-                Optional.of(new Rented(
+                Optional.of(new MachineDetails(
                         "i-%04x".formatted(launched),
                         "t3.large",
                         NOW,

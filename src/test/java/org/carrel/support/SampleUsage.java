@@ -9,10 +9,10 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.usage.api.ResourceConsumption;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageReports;
-import org.carrel.feature.usage.model.UsageCategory;
+import org.carrel.feature.usage.model.UsageAggregator;
 import org.carrel.feature.usage.model.UsagePeriod;
 
 /// Fixed usage data of two users for yesterday. One of the three nodes is reported as unreachable.

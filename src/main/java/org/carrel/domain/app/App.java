@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.ResourceLimits;
@@ -145,45 +146,24 @@ public record App(
     }
 
     public App withCommand(List<String> other) {
-        return with(directory, other, idle, resumeWindow, where, service, attachment, launching, quota, source);
+        return copy(draft -> draft.command = other);
     }
 
     public App withNeeds(Map<String, String> labels) {
-        return with(
-                directory,
-                command,
-                idle,
-                resumeWindow,
-                new Where(labels, where.files()),
-                service,
-                attachment,
-                launching,
-                quota,
-                source);
+        return copy(draft -> draft.where = new Where(labels, where.files()));
     }
 
     public App withResumeWindow(Optional<Duration> other) {
-        return with(directory, command, idle, other, where, service, attachment, launching, quota, source);
+        return copy(draft -> draft.resumeWindow = other);
     }
 
     /// Returns a copy that runs as a service, which belongs to no user and has no idle timeout.
     public App asService(Service other) {
-        return with(
-                directory,
-                command,
-                IdlePolicy.NEVER,
-                resumeWindow,
-                where,
-                Optional.of(other),
-                attachment,
-                launching,
-                quota,
-                source);
+        return neverIdle().copy(draft -> draft.service = Optional.of(other));
     }
 
     public App attachedTo(Attachment other) {
-        return with(
-                directory, command, idle, resumeWindow, where, service, Optional.of(other), launching, quota, source);
+        return copy(draft -> draft.attachment = Optional.of(other));
     }
 
     public StartMode start() {
@@ -207,80 +187,25 @@ public record App(
     }
 
     public App withLaunching(Launching other) {
-        return with(directory, command, idle, resumeWindow, where, service, attachment, other, quota, source);
+        return copy(draft -> draft.launching = other);
     }
 
     public App withQuota(Quota other) {
-        return with(directory, command, idle, resumeWindow, where, service, attachment, launching, other, source);
+        return copy(draft -> draft.quota = other);
     }
 
     public App withSource(Source other) {
-        return with(
-                directory,
-                command,
-                idle,
-                resumeWindow,
-                where,
-                service,
-                attachment,
-                launching,
-                quota,
-                Optional.of(other));
+        return copy(draft -> draft.source = Optional.of(other));
     }
 
     /// Returns a copy whose directory is the one into which this node fetched the app's source.
     public App withDirectory(String files) {
-        return with(
-                Optional.of(files), command, idle, resumeWindow, where, service, attachment, launching, quota, source);
+        return copy(draft -> draft.directory = Optional.of(files));
     }
 
     /// Returns a copy without an idle timeout, for sessions that belong to no user.
     public App neverIdle() {
-        return with(
-                directory,
-                command,
-                IdlePolicy.NEVER,
-                resumeWindow,
-                where,
-                service,
-                attachment,
-                launching,
-                quota,
-                source);
-    }
-
-    private App with(
-            Optional<String> directory,
-            List<String> command,
-            IdlePolicy idle,
-            Optional<Duration> resumeWindow,
-            Where where,
-            Optional<Service> service,
-            Optional<Attachment> attachment,
-            Launching launching,
-            Quota quota,
-            Optional<Source> source) {
-        return new App(
-                id,
-                kind,
-                title,
-                description,
-                directory,
-                command,
-                environment,
-                demand,
-                audience,
-                idle,
-                startTimeout,
-                resumeWindow,
-                where,
-                service,
-                attachment,
-                launching,
-                quota,
-                source,
-                category,
-                choices);
+        return copy(draft -> draft.idle = IdlePolicy.NEVER);
     }
 
     /// Returns the app with the selected options applied, as a session starts with it.
@@ -290,51 +215,68 @@ public record App(
     }
 
     public App withChoices(Choices other) {
-        return with(environment, demand, other);
+        return copy(draft -> draft.choices = other);
     }
 
     public App withDemand(Resources other) {
-        return with(environment, other, choices);
+        return copy(draft -> draft.demand = other);
     }
 
     /// Returns a copy that reserves only a percentage of its memory and CPU, for every option. The session limits
     /// do not change.
     public App reserving(int percent) {
         return withLaunching(launching.withMemoryLimit(limits().memoryBytes()))
-                .with(
-                        environment,
-                        demand.scaleToPercent(percent),
-                        choices.mapChanges(changes -> changes.reserving(percent, this)));
+                .withDemand(demand.scaleToPercent(percent))
+                .withChoices(choices.mapChanges(changes -> changes.reserving(percent, this)));
     }
 
     /// Returns a copy with additional environment variables.
     public App with(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(more);
-        return with(all, demand, choices);
+        return copy(draft -> draft.environment = all);
     }
 
-    private App with(Map<String, String> environment, Resources demand, Choices choices) {
+    private App copy(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
         return new App(
                 id,
                 kind,
                 title,
                 description,
-                directory,
-                command,
-                environment,
-                demand,
+                draft.directory,
+                draft.command,
+                draft.environment,
+                draft.demand,
                 audience,
-                idle,
+                draft.idle,
                 startTimeout,
-                resumeWindow,
-                where,
-                service,
-                attachment,
-                launching,
-                quota,
-                source,
+                draft.resumeWindow,
+                draft.where,
+                draft.service,
+                draft.attachment,
+                draft.launching,
+                draft.quota,
+                draft.source,
                 category,
-                choices);
+                draft.choices);
+    }
+
+    /// The components that a copy can change, so that each method above names only the one that it changes.
+    private final class Draft {
+        Optional<String> directory = directory();
+        List<String> command = command();
+        Map<String, String> environment = environment();
+        Resources demand = demand();
+        IdlePolicy idle = idle();
+        Optional<Duration> resumeWindow = resumeWindow();
+        Where where = where();
+        Optional<Service> service = service();
+        Optional<Attachment> attachment = attachment();
+        Launching launching = launching();
+        Quota quota = quota();
+        Optional<Source> source = source();
+        Choices choices = choices();
     }
 }

@@ -4,7 +4,7 @@ import static org.carrel.domain.Require.require;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.domain.machine.SlotToken;
 
 /// A calendar entry that announces how many users are expected during a period.
 /// @param title the title to display

@@ -113,34 +113,27 @@ public record FrontRules(
     }
 
     public FrontRules withClientLimits(int maxPerClient, Duration stallTimeout) {
-        return new FrontRules(
-                port,
-                allow,
-                connections,
-                maxPerClient,
-                waiting,
-                queueTimeout,
-                idle,
-                maxLife,
-                stallTimeout,
-                grace,
-                encrypted,
-                idleWhenFull);
+        return with(maxPerClient, stallTimeout, grace, encrypted, idleWhenFull);
     }
 
     public FrontRules withGrace(Optional<Duration> gracePeriod) {
-        return with(gracePeriod, encrypted, idleWhenFull);
+        return with(perClient, stall, gracePeriod, encrypted, idleWhenFull);
     }
 
     public FrontRules withIdleWhenFull(Duration timeout) {
-        return with(grace, encrypted, Optional.of(timeout));
+        return with(perClient, stall, grace, encrypted, Optional.of(timeout));
     }
 
     public FrontRules with(Encrypted other) {
-        return with(grace, Optional.of(other), idleWhenFull);
+        return with(perClient, stall, grace, Optional.of(other), idleWhenFull);
     }
 
-    private FrontRules with(Optional<Duration> grace, Optional<Encrypted> encrypted, Optional<Duration> idleWhenFull) {
+    private FrontRules with(
+            int perClient,
+            Duration stall,
+            Optional<Duration> grace,
+            Optional<Encrypted> encrypted,
+            Optional<Duration> idleWhenFull) {
         return new FrontRules(
                 port,
                 allow,

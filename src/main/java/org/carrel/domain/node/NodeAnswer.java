@@ -49,21 +49,14 @@ public sealed interface NodeAnswer {
             Optional<String> problem)
             implements NodeAnswer {
         public Report withoutWarm() {
-            return new Report(
-                    load,
-                    epoch,
-                    draining,
-                    existingSession,
-                    laterToken,
-                    contested,
-                    hasRoom,
-                    waitersAhead,
-                    canceled,
-                    false,
-                    problem);
+            return with(false, problem);
         }
 
         public Report withProblem(Optional<String> reason) {
+            return with(warm, reason);
+        }
+
+        private Report with(boolean warm, Optional<String> reason) {
             return new Report(
                     load,
                     epoch,

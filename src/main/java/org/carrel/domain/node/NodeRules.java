@@ -28,36 +28,10 @@ public record NodeRules(
     public NodeRules {
         gpus = List.copyOf(gpus);
         require(gpus.size() == capacity.total().gpus(), "the number of GPU names must equal the number of GPUs");
-        require(isPositive(reservationTimeout), "the reservation lifetime must be greater than 0");
-        require(isPositive(launchGrace), "the launch grace period must be greater than 0");
-        require(isPositive(stopTimeout), "the stop timeout must be greater than 0");
+        require(reservationTimeout.isPositive(), "the reservation lifetime must be greater than 0");
+        require(launchGrace.isPositive(), "the launch grace period must be greater than 0");
+        require(stopTimeout.isPositive(), "the stop timeout must be greater than 0");
         require(!endedRetention.isNegative(), "the retention time for ended sessions cannot be negative");
         require(maxEndedSessions >= 1, "the number of ended sessions to keep must be at least 1");
-    }
-
-    /// Creates the rules for a node without GPUs.
-    public NodeRules(
-            NodeName node,
-            Capacity capacity,
-            Duration reservationTimeout,
-            Duration launchGrace,
-            Duration stopTimeout,
-            Duration endedRetention,
-            int maxEndedSessions,
-            Duration retryAfter) {
-        this(
-                node,
-                capacity,
-                reservationTimeout,
-                launchGrace,
-                stopTimeout,
-                endedRetention,
-                maxEndedSessions,
-                retryAfter,
-                List.of());
-    }
-
-    private static boolean isPositive(Duration duration) {
-        return !duration.isNegative() && !duration.isZero();
     }
 }

@@ -3,7 +3,6 @@ package org.carrel.domain.quota;
 import static org.carrel.domain.Require.require;
 
 import org.carrel.domain.machine.Resources;
-import org.carrel.feature.usage.api.ResourceConsumption;
 
 /// The prices of sessions on the organization's own machines, in millionths of the currency unit. Cloud instances are
 /// billed at their engine's price instead.
@@ -16,21 +15,12 @@ public record Prices(long coreHour, long gibHour) {
         require(coreHour >= 0 && gibHour >= 0, "a price cannot be negative");
     }
 
-    /// Adds new consumption at these prices, without repricing the earlier consumption. Rounding errors do not
-    /// accumulate, because each increment is the difference of two rounded totals.
-    public ResourceConsumption addConsumption(ResourceConsumption before, long cpuMillis, long memoryMibSeconds) {
-        long cpu = before.cpuMillis() + cpuMillis;
-        long memory = before.memoryMibSeconds() + memoryMibSeconds;
-        long added = cost(cpu, memory) - cost(before.cpuMillis(), before.memoryMibSeconds());
-        return new ResourceConsumption(cpu, memory, before.money() + added);
-    }
-
     /// Returns the cost of using these resources for one hour.
     public long perHour(Resources used) {
         return cost(used.cpuMillis() * 3600L, (used.memoryBytes() >> 20) * 3600);
     }
 
-    private long cost(long cpuMillis, long memoryMibSeconds) {
+    public long cost(long cpuMillis, long memoryMibSeconds) {
         return Math.round(cpuMillis / 3.6e6 * coreHour + memoryMibSeconds / (3600.0 * 1024) * gibHour);
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
@@ -49,9 +50,9 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     public Sharing withoutExpired(Instant now) {
         if (this == NONE || expiryTimes().noneMatch(end -> !now.isBefore(end))) return this;
         return new Sharing(
-                links.stream().filter(it -> now.isBefore(it.until())).toList(),
-                participants.stream().filter(it -> now.isBefore(it.until())).toList(),
-                requests.stream().filter(it -> now.isBefore(it.until())).toList());
+                filter(links, it -> now.isBefore(it.until())),
+                filter(participants, it -> now.isBefore(it.until())),
+                filter(requests, it -> now.isBefore(it.until())));
     }
 
     private Stream<Instant> expiryTimes() {
@@ -65,12 +66,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     /// Records which participants have a page open.
     public Sharing withPresent(Set<UserId> here) {
         if (participants.stream().allMatch(it -> it.here() == here.contains(it.user()))) return this;
-        return new Sharing(
-                links,
-                participants.stream()
-                        .map(it -> it.here(here.contains(it.user())))
-                        .toList(),
-                requests);
+        return new Sharing(links, map(participants, it -> it.here(here.contains(it.user()))), requests);
     }
 
     /// Records the account of each participant and request that has none yet.
@@ -78,12 +74,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         if (participants.isEmpty() && requests.isEmpty()) return this;
         return new Sharing(
                 links,
-                participants.stream()
-                        .map(it -> it.boundTo(accountOf.apply(it.user())))
-                        .toList(),
-                requests.stream()
-                        .map(it -> it.boundTo(accountOf.apply(it.by())))
-                        .toList());
+                map(participants, it -> it.boundTo(accountOf.apply(it.user()))),
+                map(requests, it -> it.boundTo(accountOf.apply(it.by()))));
     }
 
     /// @param by the user who requests the change
@@ -106,8 +98,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
             case SharingChange.Offer offer -> addLink(offer, now);
             case SharingChange.Answer(var to, var approved) -> answer(to, approved, now);
             case SharingChange.Withdraw(var link) ->
-                new Outcome.Changed(withLinks(
-                        links.stream().filter(it -> !it.id().equals(link)).toList()));
+                new Outcome.Changed(withLinks(filter(links, it -> !it.id().equals(link))));
             case SharingChange.EndAll _ -> new Outcome.Changed(NONE);
         };
     }
@@ -117,8 +108,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         if (links.size() >= MAX_LINKS)
             return refused("this session already has " + MAX_LINKS + " share links; revoke a link first");
         ShareLink link = new ShareLink(offer.digest(), offer.role(), now.plus(offer.life()), offer.places());
-        return new Outcome.Changed(
-                withLinks(Stream.concat(links.stream(), Stream.of(link)).toList()));
+        return new Outcome.Changed(withLinks(plus(links, link)));
     }
 
     private Outcome join(String digest, UserId user) {
@@ -134,9 +124,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
             return refused("this link has reached its limit of participants; ask for a new link");
         Participant participant =
                 new Participant(user, link.role(), link.until(), false, Optional.of(link.id()), Optional.empty());
-        return withLinks(links.stream()
-                        .map(it -> it.equals(link) ? link.takenBy(user) : it)
-                        .toList())
+        return withLinks(map(links, it -> it.equals(link) ? link.takenBy(user) : it))
                 .with(participant);
     }
 
@@ -144,14 +132,10 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         Optional<Participant> already = participant(request.by()).filter(it -> it.role() == request.role());
         if (already.isPresent()) return new Outcome.Changed(this);
         if (autoApprove) return with(request.granted(now));
-        List<JoinRequest> others =
-                requests.stream().filter(it -> !it.by().equals(request.by())).toList();
+        List<JoinRequest> others = filter(requests, it -> !it.by().equals(request.by()));
         if (others.size() >= MAX_REQUESTS)
             return refused("too many requests to join this session are pending; try again in a few minutes");
-        return new Outcome.Changed(new Sharing(
-                links,
-                participants,
-                Stream.concat(others.stream(), Stream.of(request)).toList()));
+        return new Outcome.Changed(new Sharing(links, participants, plus(others, request)));
     }
 
     private Outcome answer(UserId to, boolean approved, Instant now) {
@@ -159,10 +143,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
                 requests.stream().filter(it -> it.by().equals(to)).findFirst();
         if (asked.isEmpty())
             return refused(to + " no longer has a pending request to join; they can send a new request");
-        Sharing answered = new Sharing(
-                links,
-                participants,
-                requests.stream().filter(it -> !it.by().equals(to)).toList());
+        Sharing answered =
+                new Sharing(links, participants, filter(requests, it -> !it.by().equals(to)));
         return approved ? answered.with(asked.get().granted(now)) : new Outcome.Changed(answered);
     }
 
@@ -170,27 +152,18 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         Sharing others = without(participant.user());
         if (others.participants.size() >= MAX_PARTICIPANTS)
             return refused("this session has reached its limit of " + MAX_PARTICIPANTS + " participants");
-        return new Outcome.Changed(new Sharing(
-                links,
-                Stream.concat(others.participants.stream(), Stream.of(participant))
-                        .toList(),
-                requests));
+        return new Outcome.Changed(new Sharing(links, plus(others.participants, participant), requests));
     }
 
     private Sharing without(UserId user) {
-        return new Sharing(
-                links,
-                participants.stream().filter(it -> !it.user().equals(user)).toList(),
-                requests);
+        return new Sharing(links, filter(participants, it -> !it.user().equals(user)), requests);
     }
 
     /// Removes a participant who leaves voluntarily. The participant may rejoin with the link that they last used.
     /// Links that they used earlier stay invalid for them, because the owner removed them or changed their role.
     private Sharing leftBy(UserId user) {
         Optional<String> used = participant(user).flatMap(Participant::link);
-        return withLinks(links.stream()
-                        .map(link -> used.equals(Optional.of(link.id())) ? link.without(user) : link)
-                        .toList())
+        return withLinks(map(links, link -> used.equals(Optional.of(link.id())) ? link.without(user) : link))
                 .without(user);
     }
 
@@ -200,5 +173,17 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
 
     private static Outcome refused(String reason) {
         return new Outcome.Refused(reason);
+    }
+
+    private static <T> List<T> plus(List<T> list, T last) {
+        return Stream.concat(list.stream(), Stream.of(last)).toList();
+    }
+
+    private static <T> List<T> filter(List<T> list, Predicate<T> keep) {
+        return list.stream().filter(keep).toList();
+    }
+
+    private static <T> List<T> map(List<T> list, Function<T, T> change) {
+        return list.stream().map(change).toList();
     }
 }

@@ -24,7 +24,7 @@ import org.carrel.feature.courses.CourseOptions.CourseGroup;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Forecast;
 import org.carrel.feature.courses.model.Meeting;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.web.rest.ApiCall;
@@ -129,7 +129,7 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
                     .filter(line -> line.sums().time().toMinutes() > 0
                             && line.sums().drawn().memoryMibSeconds() > 0)
                     .collect(Collectors.toMap(
-                            UsageAggregator.Line::name,
+                            UsageLine::name,
                             line -> (line.sums().drawn().memoryMibSeconds()
                                             / line.sums().time().toSeconds())
                                     << 20));

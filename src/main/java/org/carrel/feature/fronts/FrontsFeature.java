@@ -1,7 +1,11 @@
 package org.carrel.feature.fronts;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.List;
+import java.util.Optional;
+import org.carrel.base.simulation.SimulationFinding;
+import org.carrel.base.simulation.SimulationProvider;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
@@ -15,6 +19,8 @@ import org.carrel.feature.fronts.service.FrontConnectionList;
 import org.carrel.feature.fronts.service.FrontMetrics;
 import org.carrel.feature.fronts.service.Fronts;
 import org.carrel.feature.fronts.service.NodeConnections;
+import org.carrel.feature.fronts.simulator.FrontScenario;
+import org.carrel.feature.fronts.simulator.FrontWaitBenchmark;
 import org.carrel.feature.fronts.web.ConnectionResources;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
@@ -25,7 +31,7 @@ import org.carrel.server.RunningNode;
 import org.carrel.server.metrics.Metrics;
 
 /// Opens TCP ports for services that do not use HTTP, such as Rserve, and balances connections across their replicas.
-public final class FrontsFeature implements Feature {
+public final class FrontsFeature implements Feature, SimulationProvider {
     @Override
     public List<Subcommand> commands(FeatureSet features) {
         return List.of(
@@ -79,5 +85,16 @@ public final class FrontsFeature implements Feature {
         public boolean endConnection(long pid) throws IOException {
             return children.terminate(pid);
         }
+    }
+
+    @Override
+    public Optional<SimulationFinding> simulateWithCluster(long seed) {
+        return FrontScenario.of(seed).check();
+    }
+
+    @Override
+    public void printBenchmark(PrintStream out) {
+        out.println(FrontWaitBenchmark.TABLE_HEADER);
+        FrontWaitBenchmark.table(5).forEach(out::println);
     }
 }

@@ -1,12 +1,14 @@
 package org.carrel.feature.homes;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.base.AlertSource;
 import org.carrel.cli.CommandGroup;
@@ -22,11 +24,13 @@ import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.feature.homes.api.StoredHomes;
 import org.carrel.feature.homes.cli.HomeCommand;
 import org.carrel.feature.homes.legacy.LegacyHomes;
 import org.carrel.feature.homes.model.ReplicaLimits;
@@ -57,7 +61,7 @@ import org.carrel.server.StateDirectory;
 import org.carrel.session.Homes;
 
 /// Tracks which node stores each user's home directory, moves homes between nodes, and keeps replicas of them.
-public final class HomesFeature implements Feature {
+public final class HomesFeature implements Feature, StoredHomes {
     /// How often homes are checked on a node without replicas. A change to an account triggers a check at once.
     private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
 
@@ -188,8 +192,20 @@ public final class HomesFeature implements Feature {
                         .routes());
     }
 
-    /// Reads the locations of homes from a state directory that no server is using, whichever version wrote it.
-    public static HomeLocations storedLocations(Settings settings) throws IOException {
+    @Override
+    public List<Path> locationFiles(Path state) {
+        return List.of(
+                StateDirectory.HOME.in(state).resolve("book"),
+                StateDirectory.STORE.in(state).resolve(HomeRecord.TYPE.name() + ".jsonl"));
+    }
+
+    @Override
+    public void takeOver(Settings settings, Set<NodeName> others) throws IOException {
+        HomeRegistry.takeOver(StateDirectory.HOME.in(settings), others);
+    }
+
+    @Override
+    public HomeLocations storedLocations(Settings settings) throws IOException {
         Map<String, HomeRecord> records = new HashMap<>();
         try (ReplicatedStore store = ReplicatedStore.open(StateDirectory.STORE.in(settings), InstantSource.system())) {
             records.putAll(store.map(HomeRecord.TYPE).all());

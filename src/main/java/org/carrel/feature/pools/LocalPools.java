@@ -128,7 +128,7 @@ public final class LocalPools implements Pools, AutoCloseable {
     private void open() throws InterruptedException {
         while (!opened.isDone()) {
             try {
-                ManagedPools pools = ManagedPools.open(sites(), key, poolOverrides, runs, time);
+                ManagedPools pools = new ManagedPools(sites(), key, poolOverrides, runs, time).start();
                 if (!opened.complete(pools)) pools.close();
             } catch (IOException | RuntimeException failed) {
                 failure = Optional.of(String.valueOf(failed.getMessage()));

@@ -1,11 +1,15 @@
 package org.carrel.feature.pools;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.auth.identity.RightsByName;
 import org.carrel.base.AlertSource;
 import org.carrel.base.http.Routes;
+import org.carrel.base.simulation.SimulationFinding;
+import org.carrel.base.simulation.SimulationProvider;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
@@ -26,6 +30,8 @@ import org.carrel.feature.pools.service.PoolMachineAdmission;
 import org.carrel.feature.pools.service.PoolOverrides;
 import org.carrel.feature.pools.service.PoolSettings;
 import org.carrel.feature.pools.service.Pools;
+import org.carrel.feature.pools.simulator.ClassroomPoolBenchmark;
+import org.carrel.feature.pools.simulator.PoolSimulator;
 import org.carrel.feature.pools.web.MachinePages;
 import org.carrel.feature.pools.web.MachineResources;
 import org.carrel.feature.pools.web.PoolResources;
@@ -47,7 +53,7 @@ import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;
 
 /// Rents cloud machines, keeps some of them ready, and gives each user a machine of their own.
-public final class PoolsFeature implements Feature {
+public final class PoolsFeature implements Feature, SimulationProvider {
     @Override
     public List<SettingsSection<?>> settings() {
         return List.of(PoolSettings.SECTION);
@@ -127,5 +133,16 @@ public final class PoolsFeature implements Feature {
 
     public static List<Routes.Row> pages(PageResponses responses) {
         return List.of(PageRoutes.page("/pools", AccessRule.ADMIN_PAGE, responses.plainPage("pools")));
+    }
+
+    @Override
+    public Optional<SimulationFinding> simulateSeries(long firstSeed, int seeds, PrintStream out) {
+        return PoolSimulator.run(firstSeed, seeds, out);
+    }
+
+    @Override
+    public void printBenchmark(PrintStream out) {
+        out.println(ClassroomPoolBenchmark.TABLE_HEADER);
+        ClassroomPoolBenchmark.table(1).forEach(out::println);
     }
 }

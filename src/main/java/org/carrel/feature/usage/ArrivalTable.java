@@ -13,29 +13,23 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.usage.model.PoolArrival;
 
 /// Reads and writes pool arrivals in the `arrival` table. Writing the same arrival again has no effect.
-final class ArrivalTable {
+/// @param connection a connection that the caller owns; the caller also manages transactions
+record ArrivalTable(Connection connection) {
     private static final String COLUMNS = "pool, owner, began, ended, member_of, type, given";
     private static final String WRITE = "insert into arrival (" + COLUMNS + ", version) values (?, ?, ?, ?, ?, ?, ?, ?)"
             + " on conflict (pool, owner, began) do nothing";
 
-    private final Connection connection;
-
-    /// @param connection a connection that the caller owns; the caller also manages transactions
-    ArrivalTable(Connection connection) {
-        this.connection = connection;
-    }
-
     /// @param version the version number to store in each row
-    void write(Collection<PoolArrival> poolArrivals, long version) throws SQLException {
+    void write(Collection<PoolArrival> arrivals, long version) throws SQLException {
         try (PreparedStatement row = connection.prepareStatement(WRITE)) {
-            for (PoolArrival poolArrival : poolArrivals) {
-                row.setString(1, poolArrival.pool().value());
-                row.setString(2, poolArrival.user().value());
-                row.setLong(3, poolArrival.from().toEpochMilli());
-                row.setLong(4, poolArrival.until().toEpochMilli());
-                row.setString(5, PeriodTable.encodeGroups(poolArrival.groups()));
-                row.setString(6, poolArrival.type());
-                row.setInt(7, poolArrival.given() ? 1 : 0);
+            for (PoolArrival arrival : arrivals) {
+                row.setString(1, arrival.pool().value());
+                row.setString(2, arrival.user().value());
+                row.setLong(3, arrival.from().toEpochMilli());
+                row.setLong(4, arrival.until().toEpochMilli());
+                row.setString(5, PeriodTable.encodeGroups(arrival.groups()));
+                row.setString(6, arrival.type());
+                row.setInt(7, arrival.given() ? 1 : 0);
                 row.setLong(8, version);
                 row.addBatch();
             }
@@ -58,10 +52,10 @@ final class ArrivalTable {
                 connection.prepareStatement("select " + COLUMNS + " from arrival where " + where)) {
             select.setLong(1, first);
             select.setLong(2, second);
-            List<PoolArrival> poolArrivals = new ArrayList<>();
+            List<PoolArrival> arrivals = new ArrayList<>();
             try (ResultSet row = select.executeQuery()) {
                 while (row.next())
-                    poolArrivals.add(new PoolArrival(
+                    arrivals.add(new PoolArrival(
                             new AppId(row.getString("pool")),
                             new UserId(row.getString("owner")),
                             PeriodTable.decodeGroups(row.getString("member_of")),
@@ -70,7 +64,7 @@ final class ArrivalTable {
                             Instant.ofEpochMilli(row.getLong("ended")),
                             row.getInt("given") != 0));
             }
-            return poolArrivals;
+            return arrivals;
         }
     }
 }

@@ -6,11 +6,12 @@ import java.util.List;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.Nodes.Responses;
 import org.carrel.cluster.view.Views;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
+import org.carrel.feature.usage.model.UsageAggregator;
 
 /// Combines the ledgers of all nodes by querying them concurrently. Unreachable nodes are skipped, and the report lists
 /// them together with the nodes that timed out.
@@ -38,7 +39,7 @@ public final class ClusterLedger implements UsageReports {
                     .reduce(MachineUsageRecords.NOTHING, MachineUsageRecords::merge));
             return new Report(tally.lines(), responses.unreachable());
         }
-        Responses<List<UsageAggregator.Line>> responses = nodes.all(
+        Responses<List<UsageLine>> responses = nodes.all(
                 views.current(), timeout, node -> node.api(NodeLedger.class).tally(usageQuery));
         responses.answers().values().forEach(tally::add);
         return new Report(tally.lines(), responses.unreachable());

@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.base.file.CaFile;
 import org.carrel.base.file.WriteFault;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -85,6 +86,21 @@ public interface LedgerStore {
         return new PostgresStore(url, user, password);
     }
 
+    /// Upgrades the schema in one transaction, and closes the connection if that fails.
+    /// @param lock the statement that makes other nodes wait, if the database is shared
+    private static void upgrade(Connection connection, Optional<String> lock) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            if (lock.isPresent()) statement.execute(lock.get());
+            LedgerSchema.upgrade(connection);
+            connection.commit();
+            connection.setAutoCommit(true);
+        } catch (SQLException failed) {
+            connection.close();
+            throw failed;
+        }
+    }
+
     final class SqliteStore implements LedgerStore {
         static final String NAME = "ledger.db";
         /// Twice the size of SQLite's native library.
@@ -103,7 +119,9 @@ public interface LedgerStore {
         public Connection open() throws SQLException {
             prepare();
             Connection connection = connect(SQLiteConfig.TransactionMode.IMMEDIATE);
-            return upgraded ? connection : upgrade(connection);
+            if (!upgraded) upgrade(connection, Optional.empty());
+            upgraded = true;
+            return connection;
         }
 
         @Override
@@ -133,20 +151,6 @@ public interface LedgerStore {
                 Files.write(trial, new byte[LIBRARY_BYTES]);
             } finally {
                 Files.delete(trial);
-            }
-        }
-
-        private Connection upgrade(Connection connection) throws SQLException {
-            try {
-                connection.setAutoCommit(false);
-                LedgerSchema.upgrade(connection);
-                connection.commit();
-                connection.setAutoCommit(true);
-                upgraded = true;
-                return connection;
-            } catch (SQLException failed) {
-                connection.close();
-                throw failed;
             }
         }
 
@@ -194,19 +198,9 @@ public interface LedgerStore {
         @Override
         public Connection open() throws SQLException {
             Connection connection = source.getConnection();
-            if (upgraded) return connection;
-            try (Statement statement = connection.createStatement()) {
-                connection.setAutoCommit(false);
-                statement.execute("select pg_advisory_xact_lock(" + LOCK + ")");
-                LedgerSchema.upgrade(connection);
-                connection.commit();
-                connection.setAutoCommit(true);
-                upgraded = true;
-                return connection;
-            } catch (SQLException failed) {
-                connection.close();
-                throw failed;
-            }
+            if (!upgraded) upgrade(connection, Optional.of("select pg_advisory_xact_lock(" + LOCK + ")"));
+            upgraded = true;
+            return connection;
         }
 
         @Override

@@ -6,7 +6,6 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -20,9 +19,9 @@ import org.carrel.cluster.Nodes;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.pools.model.PoolEffect.RecordWait;
-import org.carrel.feature.pools.model.PoolEffect.Run;
-import org.carrel.feature.pools.model.Slot;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.usage.api.MachineObservation;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.feature.usage.model.MachinePeriods;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
@@ -55,14 +54,14 @@ public final class MachineLedger implements MachineRuns {
     }
 
     @Override
-    public void recordRun(Run run, String type, long hourCost) {
+    public void recordRun(MachineRun run, String type, long hourCost) {
         FinishedRun finishedRun = new FinishedRun(run, new Model(type, hourCost));
         ledger.add(List.of(finishedRun));
         synchronized (recentRuns) {
             recentRuns.addLast(finishedRun);
             if (recentRuns.size() > NodeLedger.MAX_RUNS) recentRuns.removeFirst();
         }
-        if (broadcastPending.compareAndSet(false, true)) Threads.start("runs-told", this::broadcast);
+        if (broadcastPending.compareAndSet(false, true)) Threads.start("runs-broadcast", this::broadcast);
     }
 
     private void broadcast() throws InterruptedException {
@@ -76,14 +75,15 @@ public final class MachineLedger implements MachineRuns {
     }
 
     @Override
-    public void recordSlots(String pool, Collection<Slot> slots, String type, long hourCost, Instant now) {
+    public void recordSlots(
+            String pool, Map<Integer, MachineObservation> slots, String type, long hourCost, Instant now) {
         Model model = new Model(type, hourCost);
         List<UsagePeriod> seen = new ArrayList<>();
         synchronized (currentPeriods) {
-            for (Slot slot : slots) {
-                String place = pool + "/" + slot.number();
+            for (var slot : slots.entrySet()) {
+                String place = pool + "/" + slot.getKey();
                 Optional<UsagePeriod> period = MachinePeriods.observe(
-                        Optional.ofNullable(currentPeriods.get(place)), slot, model, groups, now);
+                        Optional.ofNullable(currentPeriods.get(place)), slot.getValue(), model, groups, now);
                 period.ifPresentOrElse(it -> currentPeriods.put(place, it), () -> currentPeriods.remove(place));
                 period.ifPresent(seen::add);
             }
@@ -92,21 +92,21 @@ public final class MachineLedger implements MachineRuns {
     }
 
     @Override
-    public void recordWait(String pool, RecordWait wait, String type) {
-        Instant from = wait.since().truncatedTo(ChronoUnit.MILLIS);
-        Instant until = wait.until().truncatedTo(ChronoUnit.MILLIS);
+    public void recordWait(String pool, UserId user, Instant since, Instant end, boolean given, String type) {
+        Instant from = since.truncatedTo(ChronoUnit.MILLIS);
+        Instant until = end.truncatedTo(ChronoUnit.MILLIS);
         ledger.add(new PoolArrival(
                 new AppId(pool),
-                wait.user(),
-                groups.apply(wait.user()),
+                user,
+                groups.apply(user),
                 type,
                 from,
                 until.isAfter(from) ? until : from, // The clock may have been set back.
-                wait.given()));
+                given));
     }
 
     @Override
-    public List<Run> endedThisMonth(String pool, Instant now) throws IOException, InterruptedException {
+    public List<MachineRun> endedThisMonth(String pool, Instant now) throws IOException, InterruptedException {
         Instant month = now.atOffset(ZoneOffset.UTC)
                 .truncatedTo(ChronoUnit.DAYS)
                 .withDayOfMonth(1)

@@ -3,7 +3,7 @@ package org.carrel.feature.usage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.MachinePeriods;
 import org.carrel.feature.usage.model.MachineUsageRecords;
@@ -14,7 +14,7 @@ public interface NodeLedger {
     int MAX_RUNS = 200;
 
     /// Adds up the usage of the node's own sessions.
-    List<UsageAggregator.Line> tally(UsageQuery query) throws IOException, InterruptedException;
+    List<UsageLine> tally(UsageQuery query) throws IOException, InterruptedException;
 
     /// Returns what the ledger has recorded about rented machines in a period.
     /// @param runs machine runs for the node to store. Every node stores every run, so that none is lost with a

@@ -16,15 +16,16 @@ import java.util.stream.Collectors;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.SessionPeriods;
-import org.carrel.feature.usage.model.UsageCategory;
 import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.feature.usage.model.UsagePeriod.Subject;
 
 /// Reads and writes the table of usage periods. Writing a period replaces the stored row unless that row is longer, so
 /// writes can be repeated and can arrive in any order.
-final class PeriodTable {
+/// @param connection a connection that the caller owns; the caller also manages transactions
+record PeriodTable(Connection connection) {
     private static final String COLUMNS =
             "subject, began, ended, machine, state, owner, member_of, app, place, launcher,"
                     + " cpu_millis, memory_mib_seconds, money";
@@ -38,17 +39,10 @@ final class PeriodTable {
     private static final String GROUP_SEPARATOR = "\n";
     private static final int FETCH_SIZE = 1000;
 
-    private final Connection connection;
-
-    /// @param connection a connection that the caller owns; the caller also manages transactions
-    PeriodTable(Connection connection) {
-        this.connection = connection;
-    }
-
     /// @param version the version number to store in each row
-    void write(Collection<UsagePeriod> usagePeriods, long version) throws SQLException {
+    void write(Collection<UsagePeriod> periods, long version) throws SQLException {
         try (PreparedStatement row = connection.prepareStatement(WRITE)) {
-            for (UsagePeriod period : usagePeriods) {
+            for (UsagePeriod period : periods) {
                 row.setString(1, period.subject().name());
                 row.setLong(2, period.from().toEpochMilli());
                 row.setLong(3, period.until().toEpochMilli());
@@ -86,19 +80,19 @@ final class PeriodTable {
     }
 
     /// Reads all periods that overlap the query's time range, and possibly some others.
-    void read(UsageQuery usageQuery, Consumer<UsagePeriod> reader) throws SQLException {
+    void read(UsageQuery query, Consumer<UsagePeriod> reader) throws SQLException {
         String sql = "select " + COLUMNS + " from spell where ended >= ? and began < ? and machine = ?"
-                + (usageQuery.owner().isPresent() ? " and owner = ?" : "")
-                + (usageQuery.app().isPresent() ? " and app = ?" : "");
+                + (query.owner().isPresent() ? " and owner = ?" : "")
+                + (query.app().isPresent() ? " and app = ?" : "");
         try (PreparedStatement select = connection.prepareStatement(sql)) {
             int next = 1;
-            select.setLong(next++, usageQuery.from().toEpochMilli());
-            select.setLong(next++, usageQuery.until().toEpochMilli());
-            select.setInt(next++, usageQuery.machines() ? 1 : 0);
-            if (usageQuery.owner().isPresent())
-                select.setString(next++, usageQuery.owner().get().value());
-            if (usageQuery.app().isPresent())
-                select.setString(next, usageQuery.app().get().value());
+            select.setLong(next++, query.from().toEpochMilli());
+            select.setLong(next++, query.until().toEpochMilli());
+            select.setInt(next++, query.machines() ? 1 : 0);
+            if (query.owner().isPresent())
+                select.setString(next++, query.owner().get().value());
+            if (query.app().isPresent())
+                select.setString(next, query.app().get().value());
             select.setFetchSize(FETCH_SIZE);
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) reader.accept(toPeriod(rows));
@@ -112,11 +106,11 @@ final class PeriodTable {
                 connection.prepareStatement("select " + COLUMNS + " from spell where version > ? and version <= ?")) {
             select.setLong(1, after);
             select.setLong(2, until);
-            List<UsagePeriod> usagePeriods = new ArrayList<>();
+            List<UsagePeriod> periods = new ArrayList<>();
             try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) usagePeriods.add(toPeriod(rows));
+                while (rows.next()) periods.add(toPeriod(rows));
             }
-            return usagePeriods;
+            return periods;
         }
     }
 

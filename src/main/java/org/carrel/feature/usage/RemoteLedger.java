@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.carrel.cluster.rpc.RemoteNode;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.MachinePeriods;
 import org.carrel.feature.usage.model.MachineUsageRecords;
@@ -15,7 +15,7 @@ record RemoteLedger(RemoteNode node) implements NodeLedger {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public List<UsageAggregator.Line> tally(UsageQuery query) throws IOException, InterruptedException {
+    public List<UsageLine> tally(UsageQuery query) throws IOException, InterruptedException {
         return node.call(UsageCalls.USAGE, UsageMessages.Request.of(query), TIMEOUT)
                 .lines();
     }

@@ -9,22 +9,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.feature.pools.model.PoolEffect.Run;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.domain.machine.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachinePeriods.Model;
 
 /// Reads and writes the table of cloud instance runs. Writing the same run again has no effect.
-final class RunTable {
+/// @param connection a connection that the caller owns; the caller also manages transactions
+record RunTable(Connection connection) {
     private static final String WRITE = "insert into run (token, began, ended, pool, type, hour_cost, version)"
             + " values (?, ?, ?, ?, ?, ?, ?) on conflict (token, began) do nothing";
-
-    private final Connection connection;
-
-    /// @param connection a connection that the caller owns; the caller also manages transactions
-    RunTable(Connection connection) {
-        this.connection = connection;
-    }
 
     /// @param version the version number to store in each row
     void write(Collection<FinishedRun> runs, long version) throws SQLException {
@@ -71,7 +65,8 @@ final class RunTable {
 
     private static FinishedRun toRun(ResultSet row, SlotToken token) throws SQLException {
         return new FinishedRun(
-                new Run(token, Instant.ofEpochMilli(row.getLong("began")), Instant.ofEpochMilli(row.getLong("ended"))),
+                new MachineRun(
+                        token, Instant.ofEpochMilli(row.getLong("began")), Instant.ofEpochMilli(row.getLong("ended"))),
                 new Model(row.getString("type"), row.getLong("hour_cost")));
     }
 }

@@ -16,12 +16,13 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.feature.usage.model.SessionPeriods;
 import org.carrel.feature.usage.model.SessionPeriods.Update;
+import org.carrel.feature.usage.model.UsageAggregator;
 import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.session.SessionUse;
 import org.slf4j.Logger;
@@ -86,7 +87,7 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
 
     /// See `Node.usage`.
     @Override
-    public List<UsageAggregator.Line> tally(UsageQuery usageQuery) throws IOException {
+    public List<UsageLine> tally(UsageQuery usageQuery) throws IOException {
         Instant now = time.instant();
         UsageAggregator tally = new UsageAggregator(usageQuery);
         Map<LocalLedger.Key, UsagePeriod> newest = localLedger.unwritten();

@@ -16,6 +16,7 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.quota.Prices;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.feature.usage.api.MachineRuns;
+import org.carrel.feature.usage.api.StoredLedger;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.server.Extensions;
 import org.carrel.server.Feature;
@@ -30,7 +31,7 @@ import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;
 
 /// Records who used which app and for how long, and reports that usage.
-public final class UsageFeature implements Feature {
+public final class UsageFeature implements Feature, StoredLedger {
     @Override
     public List<SettingsSection<?>> settings() {
         return List.of(LedgerSettings.SECTION);
@@ -94,5 +95,15 @@ public final class UsageFeature implements Feature {
 
     public static List<Routes.Row> pages(PageResponses responses) {
         return List.of(PageRoutes.page("/usage", AccessRule.PAGE, responses.reportPage("usage")));
+    }
+
+    @Override
+    public void moveLedger(Path directory, Path target) throws IOException {
+        LedgerStore.moveTo(directory, target);
+    }
+
+    @Override
+    public void mergeLedger(Path directory, Path other) throws IOException {
+        LedgerStore.merge(directory, other);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
@@ -42,7 +42,7 @@ public final class UsageMessages {
         }
     }
 
-    public record Lines(List<UsageAggregator.Line> lines) {}
+    public record Lines(List<UsageLine> lines) {}
 
     public record MachineFactsRequest(Instant from, Instant until, List<FinishedRun> told) {
         public MachineFactsRequest {

@@ -13,13 +13,13 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageCategory;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.api.UsageReports.Report;
 import org.carrel.feature.usage.api.UsageSums;
 import org.carrel.feature.usage.model.ReportInterval;
-import org.carrel.feature.usage.model.UsageCategory;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
@@ -122,7 +122,7 @@ public record UsageResources(UsageService usageService) {
                 report.unreachable().stream().map(NodeName::value).sorted().toList());
     }
 
-    private static UsageInfo.Line line(UsageQuery usageQuery, UsageAggregator.Line line) {
+    private static UsageInfo.Line line(UsageQuery usageQuery, UsageLine line) {
         UsageSums sums = line.sums();
         return new UsageInfo.Line(
                 line.name(),

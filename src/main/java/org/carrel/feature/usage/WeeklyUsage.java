@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.carrel.domain.quota.CalendarWeek;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.api.UsageReports.Report;
@@ -55,13 +55,13 @@ public final class WeeklyUsage implements UsedTime {
         UsageQuery usageQuery = new UsageQuery(
                 GroupBy.APP, List.of(week.from(), week.until()), false, Optional.of(owner), Optional.empty());
         long deadline = System.nanoTime() + timeout.toNanos();
-        FutureTask<List<UsageAggregator.Line>> centralQuery = new FutureTask<>(() -> queryCentral(usageQuery));
+        FutureTask<List<UsageLine>> centralQuery = new FutureTask<>(() -> queryCentral(usageQuery));
         Thread.ofVirtual().name("quota-database").start(centralQuery);
         try {
             Report report = nodes.report(usageQuery, timeout);
             Map<String, Duration> byApp = new HashMap<>();
-            for (List<UsageAggregator.Line> lines : List.of(report.lines(), awaitUntil(deadline, centralQuery)))
-                for (UsageAggregator.Line line : lines)
+            for (List<UsageLine> lines : List.of(report.lines(), awaitUntil(deadline, centralQuery)))
+                for (UsageLine line : lines)
                     byApp.merge(line.name(), line.sums().assignedTime(), (a, b) -> a.compareTo(b) > 0 ? a : b);
             return new Used(byApp, week, report.unreachable());
         } finally {
@@ -70,13 +70,13 @@ public final class WeeklyUsage implements UsedTime {
     }
 
     /// Queries the central database. It is skipped if it is known to be unavailable, to avoid waiting.
-    private List<UsageAggregator.Line> queryCentral(UsageQuery usageQuery) throws IOException {
+    private List<UsageLine> queryCentral(UsageQuery usageQuery) throws IOException {
         Optional<CentralLedger> present = central.filter(it -> it.problem().isEmpty());
         return present.isPresent() ? present.get().report(usageQuery).lines() : List.of();
     }
 
-    private static List<UsageAggregator.Line> awaitUntil(
-            long deadline, FutureTask<List<UsageAggregator.Line>> centralQuery) throws InterruptedException {
+    private static List<UsageLine> awaitUntil(long deadline, FutureTask<List<UsageLine>> centralQuery)
+            throws InterruptedException {
         try {
             return centralQuery.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException unavailable) {

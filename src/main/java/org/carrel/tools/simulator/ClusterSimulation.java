@@ -3,8 +3,7 @@ package org.carrel.tools.simulator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import org.carrel.base.simulation.SimulationScheduler;
+import org.carrel.base.simulation.Simulation;
 import org.carrel.base.simulation.StatelessRandom;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeEvent;
@@ -14,11 +13,10 @@ import org.carrel.domain.session.SessionKey;
 
 /// Simulates a whole cluster on one thread: machines, agents, gateways, the network and users. The real classes in
 /// `domain` make all decisions.
-final class ClusterSimulation {
+final class ClusterSimulation extends Simulation {
     private static final long CHECK_INTERVAL = 100_000;
 
     final Scenario scenario;
-    final SimulationScheduler scheduler = new SimulationScheduler();
     final SimulatedNetwork network;
     final List<SimulatedHost> hosts = new ArrayList<>();
     final List<SimulatedAgent> agents = new ArrayList<>();
@@ -26,24 +24,9 @@ final class ClusterSimulation {
     final SimulatedPrograms programs = new SimulatedPrograms(this);
     final SimulatedUsers users = new SimulatedUsers(this);
     final ClusterInvariants invariants = new ClusterInvariants(this);
-    private final Consumer<String> trace;
-    private final boolean isTraced;
-    private long events;
-    private long fingerprint;
-
-    /// @param trace receives a description of every step
-    ClusterSimulation(Scenario scenario, Consumer<String> trace) {
-        this(scenario, trace, true);
-    }
 
     ClusterSimulation(Scenario scenario) {
-        this(scenario, line -> {}, false);
-    }
-
-    private ClusterSimulation(Scenario scenario, Consumer<String> trace, boolean isTraced) {
         this.scenario = scenario;
-        this.trace = trace;
-        this.isTraced = isTraced;
         this.network = new SimulatedNetwork(scheduler, scenario);
         for (Scenario.Machine machine : scenario.machines()) {
             SimulatedHost host = new SimulatedHost(hosts.size(), machine, scenario.setup());
@@ -54,31 +37,22 @@ final class ClusterSimulation {
         for (int i = 0; i < scenario.gateways(); i++) gateways.add(new SimulatedGateway(this, i, hosts.get(i)));
     }
 
-    /// @throws InvariantViolation if an invariant is violated
-    void run() {
+    @Override
+    public void run() {
         for (SimulatedAgent agent : agents) if (agent.host.present) agent.start();
         gateways.forEach(SimulatedGateway::start);
         scenario.inputs().forEach(input -> scheduler.scheduleAt(input.at(), () -> apply(input)));
         scheduler.scheduleAt(scenario.faultsEnd(), this::endFaults);
         scheduler.scheduleAfter(CHECK_INTERVAL, this::checkInvariants);
-        while (scheduler.step(scenario.length())) events++;
+        runUntil(scenario::length);
         invariants.checkFinalState();
     }
 
-    long events() {
-        return events;
-    }
-
-    /// Returns a hash of all steps, which is identical for repeated runs and almost certainly differs between
-    /// scenarios.
-    long fingerprint() {
-        return fingerprint;
-    }
-
     void note(String what, Object where, long number, Object detail) {
-        fingerprint = StatelessRandom.mix(fingerprint ^ scheduler.now() ^ what.hashCode() ^ number << 32);
-        if (isTraced)
-            trace.accept(String.format("%12.6f %-14s %s %d %s", scheduler.now() / 1e6, what, where, number, detail));
+        recordStep(
+                what,
+                number,
+                () -> String.format("%12.6f %-14s %s %d %s", scheduler.now() / 1e6, what, where, number, detail));
     }
 
     /// Returns a deterministic random number for one aspect of a session.
@@ -105,11 +79,7 @@ final class ClusterSimulation {
 
     void broadcast(SimulatedAgent.Facts facts) {
         for (SimulatedGateway gateway : gateways)
-            network.send(facts.machine(), hostOf(gateway), () -> gateway.receive(facts));
-    }
-
-    private int hostOf(SimulatedGateway gateway) {
-        return gateway.number;
+            network.send(facts.machine(), gateway.number, () -> gateway.receive(facts));
     }
 
     private void checkInvariants() {

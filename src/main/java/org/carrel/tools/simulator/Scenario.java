@@ -1,6 +1,10 @@
 package org.carrel.tools.simulator;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import org.carrel.base.simulation.Simulation;
+import org.carrel.base.simulation.SimulationScenario;
 
 /// All inputs of a cluster simulation. The same scenario always produces the same steps.
 /// @param machines the machines, in index order
@@ -15,7 +19,10 @@ record Scenario(
         Setup setup,
         List<ClusterInput> inputs,
         long faultsEnd,
-        long length) {
+        long length)
+        implements SimulationScenario {
+    private static final int SHRINK_RUNS = 400;
+
     /// @param slots the maximum number of sessions
     /// @param gib the memory for sessions, in GiB
     /// @param starts the maximum number of concurrent starts
@@ -46,5 +53,34 @@ record Scenario(
 
     Scenario with(List<ClusterInput> fewer) {
         return new Scenario(seed, machines, gateways, network, setup, fewer, faultsEnd, length);
+    }
+
+    @Override
+    public Simulation newSimulation() {
+        return new ClusterSimulation(this);
+    }
+
+    /// Shrinks the scenario by removing ever smaller groups of inputs, as long as the same rule is violated (delta
+    /// debugging; Zeller and Hildebrandt, 2002).
+    @Override
+    public Scenario shrink(Predicate<SimulationScenario> stillFails) {
+        Scenario small = this;
+        int runs = 0;
+        for (int part = Math.max(1, small.inputs().size() / 2); part >= 1 && runs < SHRINK_RUNS; ) {
+            boolean smaller = false;
+            for (int from = 0; from < small.inputs().size() && runs < SHRINK_RUNS; ) {
+                List<ClusterInput> fewer = new ArrayList<>(small.inputs());
+                fewer.subList(from, Math.min(fewer.size(), from + part)).clear();
+                runs++;
+                Scenario candidate = small.with(fewer);
+                if (stillFails.test(candidate)) {
+                    small = candidate;
+                    smaller = true;
+                } else from += part;
+            }
+            if (part == 1 && !smaller) break;
+            part = smaller && part == 1 ? 1 : part / 2;
+        }
+        return small;
     }
 }

@@ -1,8 +1,8 @@
 package org.carrel.tools.simulator;
 
 import java.util.concurrent.Callable;
-import org.carrel.feature.pools.simulator.ClassroomPoolBenchmark;
-import org.carrel.feature.pools.simulator.PoolSimulator;
+import org.carrel.base.simulation.SimulationProvider;
+import org.carrel.server.FeatureSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -48,25 +48,29 @@ public final class SimulateCommand implements Callable<Integer> {
                     + " machines. Also print the wait times for services.")
     private boolean table;
 
+    private final Simulator simulator;
+
+    public SimulateCommand(FeatureSet features) {
+        simulator = new Simulator(features.implementing(SimulationProvider.class));
+    }
+
     @Override
     public Integer call() {
         if (table) {
             System.out.println(PlacementBurstBenchmark.TABLE_HEADER);
             PlacementBurstBenchmark.table(20).forEach(System.out::println);
-            System.out.println();
-            System.out.println(FrontWaitBenchmark.TABLE_HEADER);
-            FrontWaitBenchmark.table(5).forEach(System.out::println);
-            System.out.println();
-            System.out.println(ClassroomPoolBenchmark.TABLE_HEADER);
-            ClassroomPoolBenchmark.table(1).forEach(System.out::println);
+            for (SimulationProvider provider : simulator.providers()) {
+                System.out.println();
+                provider.printBenchmark(System.out);
+            }
             return 0;
         }
-        int maxRuns = hours > 0 ? Integer.MAX_VALUE : seeds;
-        Simulator.StopCondition stopCondition = (_, simulated) -> hours > 0 && simulated >= hours;
         boolean failed = (hours > 0 || seeds > 0)
-                && Simulate.run(firstSeed, maxRuns, stopCondition, System.out).isPresent();
+                && simulator.run(firstSeed, seeds, hours, System.out).found().isPresent();
         // Simulate the pools even if the cluster simulation has already found a failure.
-        failed |= pools > 0 && PoolSimulator.run(firstSeed, pools, System.out).isPresent();
+        for (SimulationProvider provider : simulator.providers())
+            failed |= pools > 0
+                    && provider.simulateSeries(firstSeed, pools, System.out).isPresent();
         return failed ? 1 : 0;
     }
 }

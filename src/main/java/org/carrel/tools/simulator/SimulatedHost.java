@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -100,6 +101,7 @@ final class SimulatedHost {
                 Duration.ofSeconds(10),
                 Duration.ofMinutes(10),
                 500,
-                Duration.ofSeconds(30));
+                Duration.ofSeconds(30),
+                List.of());
     }
 }

@@ -49,7 +49,8 @@ final class NodeStateFixture {
                 Duration.ofSeconds(60),
                 Duration.ofMinutes(10),
                 5,
-                Duration.ofSeconds(30));
+                Duration.ofSeconds(30),
+                List.of());
     }
 
     NodeAnswer on(NodeEvent event) {

@@ -154,7 +154,8 @@ final class PlacementCluster {
                 Duration.ofSeconds(60),
                 Duration.ofMinutes(10),
                 50,
-                Duration.ofSeconds(30));
+                Duration.ofSeconds(30),
+                List.of());
     }
 
     PlacementRun place(String user, String requestId) {

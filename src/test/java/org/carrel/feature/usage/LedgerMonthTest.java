@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageCategory;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.api.UsageSums;
-import org.carrel.feature.usage.model.UsageCategory;
+import org.carrel.feature.usage.model.UsageAggregator;
 import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -176,9 +177,9 @@ class LedgerMonthTest {
                 usagePeriod.drawn());
     }
 
-    private static void assertMatches(List<UsageAggregator.Line> lines, Map<String, Duration> recorded) {
+    private static void assertMatches(List<UsageLine> lines, Map<String, Duration> recorded) {
         Map<String, Duration> written = new HashMap<>();
-        for (UsageAggregator.Line line : lines) written.merge(line.name(), running(line.sums()), Duration::plus);
+        for (UsageLine line : lines) written.merge(line.name(), running(line.sums()), Duration::plus);
         assertThat(written.keySet()).isEqualTo(recorded.keySet());
         recorded.forEach(
                 (user, time) -> assertThat(written.get(user).minus(time).abs())
@@ -187,7 +188,7 @@ class LedgerMonthTest {
     }
 
     /// Asserts that the report matches the simulated cloud provider's bill.
-    private static void assertMatches(List<UsageAggregator.Line> lines, SimulatedPool pool) {
+    private static void assertMatches(List<UsageLine> lines, SimulatedPool pool) {
         assertThat(pool.isAllOff()).isTrue();
         assertThat(pool.runs).isGreaterThan(100);
         assertThat(lines).singleElement().satisfies(line -> {

@@ -17,16 +17,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.Generation;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.model.Generation;
-import org.carrel.feature.pools.model.PoolEffect.Run;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachinePeriods.Model;
-import org.carrel.feature.usage.model.UsageCategory;
 import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
@@ -87,7 +87,7 @@ class LedgerSchemaTest {
             "process",
             new ResourceConsumption(5, 6, 7));
     private static final FinishedRun RAN = new FinishedRun(
-            new Run(TOKEN, Instant.ofEpochSecond(2), Instant.ofEpochSecond(62)), new Model("t3.large", 80_000));
+            new MachineRun(TOKEN, Instant.ofEpochSecond(2), Instant.ofEpochSecond(62)), new Model("t3.large", 80_000));
 
     @TempDir
     private Path directory;

@@ -19,18 +19,17 @@ import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.domain.machine.Generation;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.quota.Prices;
 import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.model.Generation;
-import org.carrel.feature.pools.model.PoolEffect.RecordWait;
-import org.carrel.feature.pools.model.PoolEffect.Run;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.ResourceConsumption;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.api.UsageReports.Report;
@@ -60,7 +59,7 @@ class MachineLedgerTest {
         SessionLedger ledger = ledgers.get(node);
         return new FakeNode() {
             @Override
-            public List<UsageAggregator.Line> tally(UsageQuery query) throws IOException {
+            public List<UsageLine> tally(UsageQuery query) throws IOException {
                 return ledger.tally(query);
             }
 
@@ -98,16 +97,17 @@ class MachineLedgerTest {
         return new ClusterLedger(board, cluster);
     }
 
-    private static Run run(int slot, int hoursAgo) {
+    private static MachineRun run(int slot, int hoursAgo) {
         Instant from = NOW.minus(Duration.ofHours(hoursAgo));
-        return new Run(new SlotToken("rstudio", slot, new Generation(1, 1)), from, from.plus(Duration.ofHours(1)));
+        return new MachineRun(
+                new SlotToken("rstudio", slot, new Generation(1, 1)), from, from.plus(Duration.ofHours(1)));
     }
 
     @Test
     void the_next_pool_manager_knows_the_monthly_cost_after_the_previous_one_is_lost() throws Exception {
         MachineLedger first = node("n1");
         MachineLedger second = node("n2");
-        Set<Run> entered = new HashSet<>();
+        Set<MachineRun> entered = new HashSet<>();
         for (int slot = 1; slot <= 5; slot++) {
             entered.add(run(slot, slot + 2));
             first.recordRun(run(slot, slot + 2), "t3.large", 80_000);
@@ -139,14 +139,14 @@ class MachineLedgerTest {
         node("n2");
         UserId ada = new UserId("ada");
         Instant came = NOW.minus(Duration.ofHours(1));
-        ledger.recordWait("rstudio", new RecordWait(ada, came, came.plusMillis(70_000), true), "t3.large");
-        ledger.recordWait("rstudio", new RecordWait(new UserId("ben"), came, came.plusMillis(5000), false), "t3.large");
+        ledger.recordWait("rstudio", ada, came, came.plusMillis(70_000), true, "t3.large");
+        ledger.recordWait("rstudio", new UserId("ben"), came, came.plusMillis(5000), false, "t3.large");
         UsageQuery usageQuery = new UsageQuery(
                 GroupBy.USER, List.of(NOW.minus(Duration.ofDays(1)), NOW), true, Optional.empty(), Optional.empty());
         UsageSums adas = new UsageSums(Map.of(), ResourceConsumption.NOTHING, 1, 70_000);
-        List<UsageAggregator.Line> expected = List.of(
-                new UsageAggregator.Line("ada", 0, adas),
-                new UsageAggregator.Line("ben", 0, new UsageSums(Map.of(), ResourceConsumption.NOTHING, 0, 5000)));
+        List<UsageLine> expected = List.of(
+                new UsageLine("ada", 0, adas),
+                new UsageLine("ben", 0, new UsageSums(Map.of(), ResourceConsumption.NOTHING, 0, 5000)));
         assertThat(all().report(usageQuery).lines()).isEqualTo(expected);
         ledgers.get(new NodeName("n1")).update(View.EMPTY); // This call flushes the ledger.
         assertThat(all().report(usageQuery).lines()).isEqualTo(expected);

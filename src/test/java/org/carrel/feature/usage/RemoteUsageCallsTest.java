@@ -20,14 +20,15 @@ import org.carrel.cluster.Node;
 import org.carrel.cluster.rpc.NodeMessageCodec;
 import org.carrel.cluster.rpc.PeerClusterFixture;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.machine.Generation;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.model.Generation;
-import org.carrel.feature.pools.model.PoolEffect.Run;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.ResourceConsumption;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageCategory;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.api.UsageSums;
@@ -35,7 +36,6 @@ import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachinePeriods.Model;
 import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.feature.usage.model.PoolArrival;
-import org.carrel.feature.usage.model.UsageCategory;
 import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
@@ -51,7 +51,7 @@ class RemoteUsageCallsTest {
             false,
             Optional.of(new UserId("ada")),
             Optional.empty());
-    private static final List<UsageAggregator.Line> LINES = List.of(new UsageAggregator.Line(
+    private static final List<UsageLine> LINES = List.of(new UsageLine(
             "stats",
             0,
             new UsageSums(
@@ -61,7 +61,7 @@ class RemoteUsageCallsTest {
                     5)));
     private static final SlotToken TOKEN = new SlotToken("rstudio", 7, new Generation(41, 3));
     private static final FinishedRun RAN =
-            new FinishedRun(new Run(TOKEN, NOON, NOON.plusSeconds(9)), new Model("t3.large", 80_000));
+            new FinishedRun(new MachineRun(TOKEN, NOON, NOON.plusSeconds(9)), new Model("t3.large", 80_000));
     private static final MachineUsageRecords FACTS = new MachineUsageRecords(
             List.of(new UsagePeriod(
                     new UsagePeriod.Subject(TOKEN.text(), true),
@@ -91,7 +91,7 @@ class RemoteUsageCallsTest {
 
     private final FakeNode local = new FakeNode() {
         @Override
-        public List<UsageAggregator.Line> tally(UsageQuery query) {
+        public List<UsageLine> tally(UsageQuery query) {
             received.add(query);
             return LINES;
         }

@@ -18,7 +18,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.SessionPeriods;
 import org.carrel.support.FakeAgent;
@@ -55,7 +55,7 @@ class SessionLedgerTest {
                             false,
                             Optional.empty(),
                             Optional.empty())))
-                    .extracting(UsageAggregator.Line::name)
+                    .extracting(UsageLine::name)
                     .containsExactlyInAnyOrder("ada", "cleo");
         }
     }

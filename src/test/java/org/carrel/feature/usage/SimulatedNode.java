@@ -259,7 +259,8 @@ final class SimulatedNode {
                 Duration.ofSeconds(60),
                 Duration.ofMinutes(10),
                 500,
-                Duration.ofSeconds(30));
+                Duration.ofSeconds(30),
+                List.of());
     }
 
     private static App app(AppId id) {

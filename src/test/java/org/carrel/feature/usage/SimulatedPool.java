@@ -25,6 +25,7 @@ import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.EngineGuarantees;
@@ -38,7 +39,7 @@ import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.RentedMachine.Status;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.support.FakeNode;
@@ -186,12 +187,12 @@ final class SimulatedPool {
         on(manager, new PoolEvent.Listed(list(), time.instant()));
         for (UserId user : List.copyOf(waiting)) on(manager, new PoolEvent.Requested(user));
         on(manager, new PoolEvent.Tick());
-        manager.ledger.recordSlots(NAME, manager.state.slots(), "t3.large", HOUR_COST, time.instant());
+        manager.ledger.recordSlots(NAME, manager.state.observations(), "t3.large", HOUR_COST, time.instant());
     }
 
     private PoolState initialState(MachineLedger ledger, long epoch) {
         try {
-            Collection<PoolEffect.Run> month = ledger.endedThisMonth(NAME, time.instant());
+            Collection<MachineRun> month = ledger.endedThisMonth(NAME, time.instant());
             return PoolState.initial(rules(), epoch, month);
         } catch (IOException | InterruptedException unread) {
             throw new AssertionError(unread);
@@ -241,7 +242,8 @@ final class SimulatedPool {
                     machines.get(token).usedUntil = time.instant().plusSeconds(random.nextInt(4 * 3600));
                 }
             }
-            case PoolEffect.RecordWait wait -> manager.ledger.recordWait(NAME, wait, "t3.large");
+            case PoolEffect.RecordWait wait ->
+                manager.ledger.recordWait(NAME, wait.user(), wait.since(), wait.until(), wait.given(), "t3.large");
             case PoolEffect.RecordRun(var run) -> manager.ledger.recordRun(run, "t3.large", HOUR_COST);
         }
         return Optional.empty();

@@ -26,11 +26,12 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.usage.api.ResourceConsumption;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageCategory;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
-import org.carrel.feature.usage.model.UsageCategory;
+import org.carrel.feature.usage.model.UsageAggregator;
 import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.session.UsedTime;
 import org.carrel.support.FakeAgent;
@@ -55,7 +56,7 @@ class WeeklyUsageTest {
 
     private final Nodes cluster = node -> new FakeNode() {
         @Override
-        public List<UsageAggregator.Line> tally(UsageQuery query) {
+        public List<UsageLine> tally(UsageQuery query) {
             asked.add(node);
             UsageAggregator tally = new UsageAggregator(query);
             machines.getOrDefault(node, List.of()).forEach(tally::add);

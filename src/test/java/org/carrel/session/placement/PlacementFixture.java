@@ -96,7 +96,8 @@ final class PlacementFixture implements AutoCloseable {
                             Duration.ofSeconds(60),
                             Duration.ofMinutes(10),
                             50,
-                            Duration.ofSeconds(30)),
+                            Duration.ofSeconds(30),
+                            List.of()),
                     1);
             homes = homesOf.apply(name);
             answers = new PlacementCallHandler(name, this, homes, InstantSource.system());

@@ -12,10 +12,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.pools.inside.MachineLoad;
 import org.carrel.feature.pools.inside.OwnershipFile;
 import org.carrel.feature.pools.inside.PoolMachineAgentServer;
-import org.carrel.feature.pools.model.SlotToken;
 
 /// The software on a running fake instance: a real web server, and the agent if the user data starts one.
 final class FakeMachine implements MachineLoad, AutoCloseable {

@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
-import org.carrel.feature.pools.simulator.PoolSimulator;
 import org.carrel.tools.simulator.state.StateSimulator;
 
 /// A deliberate bug for mutation testing, stored as a patch against the sources.
@@ -34,11 +33,11 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
         String name = file.getFileName().toString().replace(".patch", "");
         String patch = Files.readString(file);
         Matcher found = FOUND.matcher(patch);
-        if (!found.find()) throw new AssertionError(name + " doesn't say by which seed it is found");
+        if (!found.find()) throw new AssertionError(name + " does not name the seed that finds it");
         Class<?> simulator = switch (found.group(1).strip()) {
-            case "pool" -> PoolSimulator.class;
+            case "pool" -> SeedSearch.Pool.class;
             case "state" -> StateSimulator.class;
-            default -> Simulator.class;
+            default -> SeedSearch.Cluster.class;
         };
         return new PlantedBug(name, simulator, Long.parseLong(found.group(2)), found.group(3), patch);
     }
@@ -87,7 +86,7 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
             String before = lines(hunks[i], ' ', '-');
             int at = text.indexOf(before);
             if (at < 0 || text.indexOf(before, at + 1) >= 0)
-                throw new AssertionError(name + " doesn't fit any more; these lines stand "
+                throw new AssertionError(name + " no longer applies; these lines occur "
                         + (at < 0 ? "nowhere" : "twice") + " in the file:\n" + before);
             text = text.substring(0, at) + lines(hunks[i], ' ', '+') + text.substring(at + before.length());
         }
@@ -109,7 +108,7 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
             List<String> options =
                     List.of("-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"), "-d", to.toString());
             if (!compiler.getTask(output, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
-                    .call()) throw new AssertionError(name + " doesn't compile any more: " + output);
+                    .call()) throw new AssertionError(name + " no longer compiles: " + output);
         }
     }
 }

@@ -65,7 +65,7 @@ class PlantedBugsTest {
         PlantedBug bug = bugs(PATCHES).getFirst();
         assertThatThrownBy(() -> bug.applied(bug.diffs().getFirst(), "class Other {}\n"))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("doesn't fit any more");
+                .hasMessageContaining("no longer applies");
     }
 
     private static Optional<String> runWithBug(PlantedBug bug, Path scratch) {

@@ -2,8 +2,13 @@ package org.carrel.tools.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.carrel.base.simulation.SimulationFinding;
+import org.carrel.base.simulation.SimulationProvider;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,11 +21,12 @@ public class SimulatorTest {
     private static final int HOURS = Integer.getInteger("carrel.sim.hours", 0);
     public static final int SEEDS = 2_000;
 
+    private final Simulator simulator = new Simulator(Features.ALL.implementing(SimulationProvider.class));
+
     @Test
     @Tag("slow")
     void the_invariants_hold_in_two_thousand_simulated_clusters() {
-        Simulator.StopCondition enough = HOURS > 0 ? (done, hours) -> hours >= HOURS : (done, hours) -> done >= SEEDS;
-        assertThat(Simulate.run(FIRST, Integer.MAX_VALUE, enough, System.out)).isEmpty();
+        assertThat(simulator.run(FIRST, SEEDS, HOURS, System.out).found()).isEmpty();
     }
 
     /// Runs seeds outside the default range that once found bugs.
@@ -31,24 +37,32 @@ public class SimulatorTest {
     @ParameterizedTest
     @ValueSource(longs = {10498, 12745, 13756})
     void seeds_that_once_found_bugs_now_pass(long seed) {
-        new ClusterSimulation(ScenarioGenerator.of(seed), _ -> {}).run();
+        new ClusterSimulation(ScenarioGenerator.of(seed)).tracedTo(_ -> {}).run();
     }
 
     @Test
     void a_scenario_is_deterministic() {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
-        new ClusterSimulation(ScenarioGenerator.of(7), first::add).run();
-        new ClusterSimulation(ScenarioGenerator.of(7), second::add).run();
+        new ClusterSimulation(ScenarioGenerator.of(7)).tracedTo(first::add).run();
+        new ClusterSimulation(ScenarioGenerator.of(7)).tracedTo(second::add).run();
         assertThat(first).hasSizeGreaterThan(100).isEqualTo(second);
     }
 
     @Test
-    void clients_of_three_fronts_wait_at_most_twice_as_long_as_in_one_queue() {
-        List<FrontWaitBenchmark.Row> rows = FrontWaitBenchmark.table(1);
-        System.out.println(FrontWaitBenchmark.TABLE_HEADER);
-        rows.forEach(System.out::println);
-        assertThat(rows).allSatisfy(row -> assertThat(row.ratio()).isLessThanOrEqualTo(2));
+    void a_violation_in_a_feature_fails_the_run() {
+        SimulationFinding finding = new SimulationFinding(2, "P12: too many connections", 0, List.of(), List.of());
+        SimulationProvider feature = new SimulationProvider() {
+            @Override
+            public Optional<SimulationFinding> simulateWithCluster(long seed) {
+                return Optional.of(finding).filter(it -> it.seed() == seed);
+            }
+
+            @Override
+            public void printBenchmark(PrintStream out) {}
+        };
+        assertThat(new Simulator(List.of(feature)).run(1, 2, 0, System.out).found())
+                .contains(finding);
     }
 
     @Test
@@ -65,6 +79,6 @@ public class SimulatorTest {
 
     @Test
     void runs_no_more_scenarios_than_requested() {
-        assertThat(Simulator.run(FIRST, 1, (_, _) -> false).scenarios()).isEqualTo(1);
+        assertThat(simulator.run(FIRST, 1, 0, System.out).scenarios()).isEqualTo(1);
     }
 }

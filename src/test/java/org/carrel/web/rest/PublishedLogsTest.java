@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -88,8 +88,8 @@ class PublishedLogsTest {
         Session own = fixture.agent.current().session(id).orElseThrow();
         Session former = new Session(
                 id, own.key(), own.kind(), own.demand(), own.node(), FakeAgent.NOW.minusSeconds(1), own.state());
-        assertThat(LogReaders.of(app, own).names()).containsExactly("ada");
-        assertThat(LogReaders.of(app, former).names()).isEmpty();
+        assertThat(app.logReaders(own).names()).containsExactly("ada");
+        assertThat(app.logReaders(former).names()).isEmpty();
         PublishedApp deleted = new PublishedApp(
                 app.guid(),
                 app.id(),
@@ -103,7 +103,7 @@ class PublishedLogsTest {
                 Variables.NONE,
                 VersionHistory.NONE,
                 true);
-        assertThat(LogReaders.of(deleted, own).names()).isEmpty();
+        assertThat(deleted.logReaders(own).names()).isEmpty();
     }
 
     @Test

@@ -70,10 +70,10 @@ import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.feature.usage.UsageResources;
 import org.carrel.feature.usage.UsageService;
 import org.carrel.feature.usage.api.ResourceConsumption;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageCategory;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.api.UsageSums;
-import org.carrel.feature.usage.model.UsageCategory;
 import org.carrel.feature.users.InvitationLinkBuilder;
 import org.carrel.feature.users.RosterResources;
 import org.carrel.feature.users.UserResources;
@@ -152,7 +152,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         UsageService ledger = new UsageService(new SampleUsage(), () -> FakeAgent.NOW, ZoneOffset.UTC);
         UsageReports usage = question -> new UsageReports.Report(
                 usedThisWeek.entrySet().stream()
-                        .map(each -> new UsageAggregator.Line(
+                        .map(each -> new UsageLine(
                                 each.getKey(),
                                 0,
                                 new UsageSums(

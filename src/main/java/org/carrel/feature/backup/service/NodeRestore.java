@@ -28,10 +28,8 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.service.BackupArchive.Checked;
 import org.carrel.feature.backup.service.BackupArchive.CompletePart;
 import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
-import org.carrel.feature.homes.HomesFeature;
-import org.carrel.feature.homes.service.HomeRecord;
-import org.carrel.feature.homes.service.HomeRegistry;
-import org.carrel.feature.usage.LedgerStore;
+import org.carrel.feature.homes.api.StoredHomes;
+import org.carrel.feature.usage.api.StoredLedger;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.FeatureSet;
@@ -58,6 +56,8 @@ public final class NodeRestore implements AutoCloseable {
     private final Map<String, CompletePart> completeParts;
     private final boolean keepSettings;
     private final FeatureSet features;
+    private final StoredHomes storedHomes;
+    private final StoredLedger storedLedger;
     private final String suffix = ".before-restore-" + TIME.format(Instant.now());
     private final HomeRestore.Survey survey = new HomeRestore.Survey();
     private Optional<KeyPart> key = Optional.empty();
@@ -95,6 +95,8 @@ public final class NodeRestore implements AutoCloseable {
                 .filter(other -> !other.value().equals(node.name()))
                 .collect(Collectors.toSet());
         this.features = features;
+        this.storedHomes = features.implementing(StoredHomes.class).getFirst();
+        this.storedLedger = features.implementing(StoredLedger.class).getFirst();
         this.completeParts = archive.end().parts().stream().collect(Collectors.toMap(CompletePart::name, part -> part));
     }
 
@@ -113,7 +115,7 @@ public final class NodeRestore implements AutoCloseable {
             if (homes().hasOutdated()) read(archive, this::restoreOutdatedHome);
             read(archive, this::restoreData);
             // Do this last, so that a restore that is interrupted and repeated chooses the same homes.
-            HomeRegistry.takeOver(StateDirectory.HOME.in(restoredSettings()), others);
+            storedHomes.takeOver(restoredSettings(), others);
         }
         return new Result(
                 homes == null ? HomeRestore.Result.NOTHING : homes.result(),
@@ -163,12 +165,10 @@ public final class NodeRestore implements AutoCloseable {
         Path state = Path.of(node.state());
         hasSessions = hasEntries(StateDirectory.AGENT.in(state).resolve("journal"));
         List<Path> kept = new ArrayList<>();
-        if (hasSessions)
-            kept.addAll(List.of(
-                    StateDirectory.AGENT.in(state),
-                    StateDirectory.SESSION_LOGS.in(state),
-                    StateDirectory.HOME.in(state).resolve("book"),
-                    StateDirectory.STORE.in(state).resolve(HomeRecord.TYPE.name() + ".jsonl")));
+        if (hasSessions) {
+            kept.addAll(List.of(StateDirectory.AGENT.in(state), StateDirectory.SESSION_LOGS.in(state)));
+            kept.addAll(storedHomes.locationFiles(state));
+        }
         if (keepSettings) kept.add(Path.of(node.settings()));
         kept.removeIf(Files::notExists);
         Set<Integer> trusted = trustedUids(state);
@@ -180,7 +180,7 @@ public final class NodeRestore implements AutoCloseable {
                 .restore(from);
         settings = load();
         Path ledger = StateDirectory.LEDGER.in(settings);
-        if (!hasSessions) LedgerStore.moveTo(ledger, ledger.resolve("ledger" + suffix));
+        if (!hasSessions) storedLedger.moveLedger(ledger, ledger.resolve("ledger" + suffix));
         Path directory = settings.cluster().key();
         if (key.isPresent() && Files.notExists(directory)) {
             Files.createDirectories(directory.resolveSibling(""));
@@ -222,7 +222,7 @@ public final class NodeRestore implements AutoCloseable {
         Path copy = staging.resolve(PartNames.LEDGER);
         try {
             Files.copy(from, copy, StandardCopyOption.REPLACE_EXISTING);
-            LedgerStore.merge(directory, staging);
+            storedLedger.mergeLedger(directory, staging);
         } finally {
             for (String part : List.of("-wal", "-shm", "")) Files.deleteIfExists(Path.of(copy + part));
             Files.deleteIfExists(staging);
@@ -237,7 +237,7 @@ public final class NodeRestore implements AutoCloseable {
     private HomeRestore homes() throws IOException, InterruptedException {
         if (homes != null) return homes;
         Settings here = restoredSettings();
-        HomeLocations locations = HomesFeature.storedLocations(here);
+        HomeLocations locations = storedHomes.storedLocations(here);
         Accounts accounts = StoredUsers.accounts(StateDirectory.STORE.in(here));
         launchers = Launchers.start(Optional.empty(), here, Launchers.uids(here));
         launchers.dropRootPrivileges(here, features);

@@ -23,12 +23,12 @@ import org.carrel.base.json.Json;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.model.SlotState;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.feature.pools.service.Pools.Listing;
 import org.carrel.feature.pools.service.Pools.Place;
 import org.carrel.feature.pools.service.Pools.Pool;
-import org.carrel.feature.pools.service.Pools.Rented;
 import org.carrel.feature.pools.service.Pools.Wanted;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +63,7 @@ public final class ArenaPoolApi implements RoutedHandler {
     }
 
     /// An existing machine, with its pool and slot.
-    private record LocatedMachine(Pool pool, Place place, Rented machine) {
+    private record LocatedMachine(Pool pool, Place place, MachineDetails machine) {
         Optional<UserId> user() {
             return place.user();
         }
@@ -169,8 +169,9 @@ public final class ArenaPoolApi implements RoutedHandler {
             if (!snapshot.unreachable().isEmpty()) throw unavailable(snapshot);
             throw new Refused(400, String.valueOf(none.getMessage()));
         }
-        Optional<String> machine =
-                wanted instanceof Wanted.Given given ? given.place().machine().map(Rented::id) : Optional.empty();
+        Optional<String> machine = wanted instanceof Wanted.Given given
+                ? given.place().machine().map(MachineDetails::id)
+                : Optional.empty();
         String outcome = wanted instanceof Wanted.Waiting waiting ? waiting.why() : Entry.OK;
         log.info(
                 "machine requested pool={} user={} machine={} outcome=\"{}\"",
@@ -227,7 +228,7 @@ public final class ArenaPoolApi implements RoutedHandler {
 
     private static Map<String, Object> instance(LocatedMachine located) {
         Map<String, Object> instance = new LinkedHashMap<>();
-        Rented machine = located.machine();
+        MachineDetails machine = located.machine();
         instance.put("instanceId", machine.id());
         instance.put("url", machine.web().map(URI::getHost).orElse(""));
         machine.key().ifPresent(key -> instance.put("keyName", key));

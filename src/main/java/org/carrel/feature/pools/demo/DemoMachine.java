@@ -15,14 +15,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.carrel.domain.machine.SlotToken;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.inside.MachineLoad;
 import org.carrel.feature.pools.inside.OwnershipFile;
 import org.carrel.feature.pools.inside.PoolMachineAgentServer;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.RentedMachine.Status;
-import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.feature.pools.service.Pools.Rented;
 
 /// A simulated machine of `DemoMachines`. It consists of a web server with one page, and the same agent that real
 /// machines run.
@@ -101,7 +101,7 @@ final class DemoMachine implements MachineLoad {
         boolean on = ended.isEmpty();
         return new Found(
                 new RentedMachine(token, status(), launchedAt, ended, notes, false),
-                new Rented(
+                new MachineDetails(
                         id,
                         "demo",
                         launchedAt,

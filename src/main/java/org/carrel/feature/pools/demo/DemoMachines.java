@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolEvent.Refusal;
 import org.carrel.feature.pools.model.RentedMachine;
-import org.carrel.feature.pools.model.SlotToken;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

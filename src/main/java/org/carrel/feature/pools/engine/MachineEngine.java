@@ -5,11 +5,10 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.RentedMachine;
-import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.feature.pools.service.Pools;
 
 /// The cloud provider that supplies the machines of one pool. This interface is the counterpart of `Launcher` for
 /// machines that are not cluster nodes.
@@ -27,7 +26,7 @@ public interface MachineEngine extends AutoCloseable {
     /// @param used when the user was last active, as recorded by a manager
     record Found(
             RentedMachine machine,
-            Pools.Rented rented,
+            MachineDetails rented,
             Optional<InetSocketAddress> agent,
             Optional<InetSocketAddress> web,
             Optional<Instant> ready,

@@ -3,6 +3,8 @@ package org.carrel.feature.pools.model;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.machine.Generation;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.pools.model.SlotState.Booting;
 import org.carrel.feature.pools.model.SlotState.Empty;
 import org.carrel.feature.pools.model.SlotState.Launching;

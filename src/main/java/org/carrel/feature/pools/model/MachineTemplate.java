@@ -5,6 +5,7 @@ import static org.carrel.domain.Require.require;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 
 /// The parameters with which the cloud provider launches a pool's machines. An empty string selects the provider's

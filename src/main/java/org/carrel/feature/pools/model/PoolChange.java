@@ -10,14 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolState.Memory;
 import org.carrel.feature.pools.model.SlotState.Assigned;
 import org.carrel.feature.pools.model.SlotState.Booting;
 import org.carrel.feature.pools.model.SlotState.Launching;
 import org.carrel.feature.pools.model.SlotState.Offered;
 import org.carrel.feature.pools.model.SlotState.Ready;
+import org.carrel.feature.usage.api.MachineRun;
 
 /// A mutable working copy of a `PoolState`, which applies one event and is then discarded.
 final class PoolChange {
@@ -121,9 +122,9 @@ final class PoolChange {
     }
 
     private void recordEndedRuns(List<RentedMachine> rentedMachines) {
-        List<Run> ended = rentedMachines.stream()
+        List<MachineRun> ended = rentedMachines.stream()
                 .filter(rentedMachine -> rentedMachine.until().isPresent())
-                .map(rentedMachine -> new Run(
+                .map(rentedMachine -> new MachineRun(
                         rentedMachine.token(),
                         rentedMachine.began(),
                         rentedMachine.until().orElseThrow()))

@@ -3,6 +3,7 @@ package org.carrel.feature.pools.model;
 import java.time.Instant;
 import java.util.List;
 import org.carrel.domain.idle.ActivitySignals;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 
 /// An input to a pool manager's state machine. Events may be late, duplicated or out of order.

@@ -1,6 +1,5 @@
 package org.carrel.feature.pools.model;
 
-import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Latest;
@@ -53,17 +52,7 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
 
     /// Builds the effective rules. A draining pool keeps no warm machines.
     private static PoolRules rules(PoolRules settings, Size size, boolean draining) {
-        return new PoolRules(
-                settings.name(),
-                size.max(),
-                draining ? 0 : size.minFree(),
-                draining ? 0 : settings.stopped(),
-                settings.binding(),
-                draining ? List.of() : settings.expected(),
-                settings.pace(),
-                settings.cost(),
-                settings.idle(),
-                settings.engine());
+        return draining ? settings.drained().resized(0, size.max()) : settings.resized(size.minFree(), size.max());
     }
 
     /// @throws IllegalArgumentException if the numbers conflict with each other or with the settings

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.SlotToken;
 
 /// The configuration of a pool and the guarantees of its cloud provider.
 /// @param name the pool's name, in the format that `SlotToken` requires
@@ -71,5 +72,14 @@ public record PoolRules(
                 binding == Binding.BY_CLAIM || minFree == 0 && stopped == 0,
                 "`min-free` must be 0 for a pool without the Carrel agent,"
                         + " because only machines with the agent can be started in advance");
+    }
+
+    public PoolRules resized(int newMinFree, int newMax) {
+        return new PoolRules(name, newMax, newMinFree, stopped, binding, expected, pace, cost, idle, engine);
+    }
+
+    /// Returns the rules for a pool that is draining, which keeps no machines in reserve.
+    public PoolRules drained() {
+        return new PoolRules(name, max, 0, 0, binding, List.of(), pace, cost, idle, engine);
     }
 }

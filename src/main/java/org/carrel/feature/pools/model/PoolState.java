@@ -4,11 +4,14 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.model.PoolEffect.Run;
+import org.carrel.feature.usage.api.MachineObservation;
+import org.carrel.feature.usage.api.MachineRun;
 
 /// The state machine of a pool manager. It decides how many machines are kept warm, which user gets which machine, and
 /// which machines are removed.
@@ -75,7 +78,7 @@ public final class PoolState {
     /// @param epoch a number that should increase with each new manager. If two managers are running, agents follow
     ///     the one with the later epoch. Equal epochs are harmless
     /// @param runsThisMonth the runs that ended this month, from the ledger. They also show which tokens are spent
-    public static PoolState initial(PoolRules rules, long epoch, Collection<Run> runsThisMonth) {
+    public static PoolState initial(PoolRules rules, long epoch, Collection<MachineRun> runsThisMonth) {
         Memory memory = new Memory(
                 List.of(),
                 Optional.empty(),
@@ -122,5 +125,10 @@ public final class PoolState {
     /// Returns this month's cost so far, in millionths of the currency unit.
     public long spent(Instant now) {
         return memory.spending().soFar(memory.listed(), rules.cost().hour(), now);
+    }
+
+    /// Describes each slot for the usage ledger, by slot number.
+    public Map<Integer, MachineObservation> observations() {
+        return slots().stream().collect(Collectors.toMap(Slot::number, Slot::observation));
     }
 }

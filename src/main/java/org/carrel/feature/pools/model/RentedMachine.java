@@ -2,6 +2,7 @@ package org.carrel.feature.pools.model;
 
 import java.time.Instant;
 import java.util.Optional;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 
 /// A machine as the cloud provider lists it. The list may be stale, and some entries may be older than others.

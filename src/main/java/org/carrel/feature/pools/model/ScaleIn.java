@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.domain.DurationFormat;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.pools.model.SlotState.Booting;
 import org.carrel.feature.pools.model.SlotState.Draining;
 import org.carrel.feature.pools.model.SlotState.Empty;

@@ -2,7 +2,13 @@ package org.carrel.feature.pools.model;
 
 import java.time.Instant;
 import java.util.Optional;
+import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.machine.Generation;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.usage.api.MachineObservation;
+import org.carrel.feature.usage.api.MachineObservation.Running;
+import org.carrel.feature.usage.api.UsageCategory;
 
 /// A numbered position in a pool, with one manager's knowledge of its machine.
 /// @param spent the latest generation that has terminated. Only information from the cloud provider advances this value
@@ -88,5 +94,23 @@ public record Slot(
 
     boolean hasToken(SlotToken token) {
         return state instanceof SlotState.Taken taken && taken.token().equals(token);
+    }
+
+    /// Describes this slot for the usage ledger.
+    public MachineObservation observation() {
+        return switch (state) {
+            case SlotState.Empty _, SlotState.Stopped _, SlotState.Launching _ -> new MachineObservation.Off();
+            case SlotState.Booting(var token, var bound, var since, var _) ->
+                new Running(token, UsageCategory.BOOTING, bound, since);
+            case SlotState.Ready(var token, var since) ->
+                new Running(token, UsageCategory.WARM, Optional.empty(), since);
+            case SlotState.Offered(var token, var _, var since) ->
+                new Running(token, UsageCategory.WARM, Optional.empty(), since);
+            case SlotState.Assigned(var token, var user, var since, var verdict) -> {
+                UsageCategory use = verdict instanceof IdleVerdict.Keep ? UsageCategory.USED : UsageCategory.IDLE;
+                yield new Running(token, use, Optional.of(user), since);
+            }
+            case SlotState.Draining _, SlotState.Terminating _ -> new MachineObservation.Stopping();
+        };
     }
 }

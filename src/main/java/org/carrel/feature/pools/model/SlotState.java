@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 
 /// The state of a slot, as one pool manager knows it.

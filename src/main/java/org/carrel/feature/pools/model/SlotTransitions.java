@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.SlotState.Assigned;
 import org.carrel.feature.pools.model.SlotState.Booting;

@@ -11,31 +11,32 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.carrel.feature.pools.model.PoolEffect.Run;
+import org.carrel.domain.machine.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 
 /// Computes a pool's cost for the current month from its completed runs and the provider's latest list of machines.
 /// @param ended the completed runs, whose number is bounded by what a pool can launch in a month
-record Spending(Map<Spending.Key, Run> ended) {
+record Spending(Map<Spending.Key, MachineRun> ended) {
     record Key(SlotToken token, Instant from) {}
 
     Spending {
         ended = Map.copyOf(ended);
     }
 
-    static Spending of(Collection<Run> runs) {
-        Map<Key, Run> ended = new HashMap<>();
-        for (Run run : runs) ended.put(new Key(run.token(), run.from()), run);
+    static Spending of(Collection<MachineRun> runs) {
+        Map<Key, MachineRun> ended = new HashMap<>();
+        for (MachineRun run : runs) ended.put(new Key(run.token(), run.from()), run);
         return new Spending(ended);
     }
 
-    boolean contains(Run run) {
+    boolean contains(MachineRun run) {
         return ended.containsKey(new Key(run.token(), run.from()));
     }
 
     /// Adds the given runs and drops the runs that ended before this month.
-    Spending with(Collection<Run> more, Instant now) {
-        Map<Key, Run> all = new HashMap<>(ended);
-        for (Run run : more) all.put(new Key(run.token(), run.from()), run);
+    Spending with(Collection<MachineRun> more, Instant now) {
+        Map<Key, MachineRun> all = new HashMap<>(ended);
+        for (MachineRun run : more) all.put(new Key(run.token(), run.from()), run);
         all.values().removeIf(run -> run.until().isBefore(monthOf(now)));
         return new Spending(all);
     }
@@ -46,7 +47,7 @@ record Spending(Map<Spending.Key, Run> ended) {
         Set<SlotToken> listedTokens = listed.stream().map(RentedMachine::token).collect(Collectors.toSet());
         return ended.values().stream()
                 .filter(run -> run.until().isBefore(time))
-                .map(Run::token)
+                .map(MachineRun::token)
                 .filter(token -> !listedTokens.contains(token))
                 .toList();
     }
@@ -54,7 +55,7 @@ record Spending(Map<Spending.Key, Run> ended) {
     /// Returns this month's cost so far, in millionths of the currency unit.
     long soFar(List<RentedMachine> listed, long costPerHour, Instant now) {
         long millis = 0;
-        for (Run run : ended.values()) millis += millisInMonth(run.from(), run.until(), now);
+        for (MachineRun run : ended.values()) millis += millisInMonth(run.from(), run.until(), now);
         for (RentedMachine rentedMachine : listed)
             if (rentedMachine.until().isEmpty()
                     && !ended.containsKey(new Key(rentedMachine.token(), rentedMachine.began())))

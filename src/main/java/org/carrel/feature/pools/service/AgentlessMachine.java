@@ -6,12 +6,12 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.domain.idle.ActivitySignals;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.Ownership;
 import org.carrel.feature.pools.model.PoolEvent;
-import org.carrel.feature.pools.model.SlotToken;
 
 /// Responds to commands on behalf of machines that do not run the Carrel agent. Such a machine is launched for one
 /// user, and is assigned as soon as its web server responds. Idle time is derived from gateway traffic, so a

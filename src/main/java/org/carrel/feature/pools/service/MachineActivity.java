@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.domain.machine.SlotToken;
 
 /// Records when this node's gateway last forwarded user activity to each machine. This class is thread-safe.
 final class MachineActivity {

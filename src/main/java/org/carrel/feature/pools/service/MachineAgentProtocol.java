@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.idle.ActivitySignals;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.Ownership;
-import org.carrel.feature.pools.model.SlotToken;
 import org.jspecify.annotations.Nullable;
 
 /// The protocol between a pool manager and the agent on a pool machine. The manager sends `POST /order`. The request

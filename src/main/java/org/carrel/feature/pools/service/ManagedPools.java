@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.carrel.base.Threads;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.engine.MachineEngine;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
-import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolOverride;
 import org.carrel.feature.pools.model.PoolPlan;
@@ -26,9 +27,9 @@ import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.Slot;
 import org.carrel.feature.pools.model.SlotState;
-import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.feature.pools.service.Pools.Wanted.Given;
 import org.carrel.feature.pools.service.Pools.Wanted.Waiting;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +51,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
     private final PoolOverrides poolOverrides;
     private final InstantSource time;
     private final Map<String, Managed> pools = new TreeMap<>();
-    private final Optional<Thread> ticker;
+    private volatile Optional<Thread> ticker = Optional.empty();
 
     private record Managed(
             PoolRules settings,
@@ -59,15 +60,15 @@ public final class ManagedPools implements Pools, AutoCloseable {
             AdoptedMachines inherited,
             MachineActivity uses) {}
 
-    private ManagedPools(
+    /// @param key the key that signs commands, which must be the same for all managers of a pool
+    public ManagedPools(
             List<PoolDefinition> definitions,
             OrderKey key,
             PoolOverrides poolOverrides,
             MachineRuns runs,
-            InstantSource time,
-            boolean startTicker)
+            InstantSource time)
             throws IOException, InterruptedException {
-        Map<String, List<Run>> months = readMonthlyRuns(definitions, runs, time);
+        Map<String, List<MachineRun>> months = readMonthlyRuns(definitions, runs, time);
         this.poolOverrides = poolOverrides;
         this.time = time;
         for (PoolDefinition definition : definitions) {
@@ -92,16 +93,15 @@ public final class ManagedPools implements Pools, AutoCloseable {
                     months.getOrDefault(name, List.of()));
             pools.put(name, new Managed(definition.rules(), definition.purpose(), manager, inherited, uses));
         }
-        this.ticker = startTicker ? Optional.of(Threads.start("pools", this::run)) : Optional.empty();
     }
 
     /// Reads this month's machine runs before any pool starts. No machine may be launched if the month's cost is
     /// unknown, so a failure closes all engines.
-    private static Map<String, List<Run>> readMonthlyRuns(
+    private static Map<String, List<MachineRun>> readMonthlyRuns(
             List<PoolDefinition> definitions, MachineRuns runs, InstantSource time)
             throws IOException, InterruptedException {
         try {
-            Map<String, List<Run>> months = new TreeMap<>();
+            Map<String, List<MachineRun>> months = new TreeMap<>();
             for (PoolDefinition definition : definitions)
                 months.put(
                         definition.rules().name(),
@@ -113,26 +113,10 @@ public final class ManagedPools implements Pools, AutoCloseable {
         }
     }
 
-    /// @param key the key that signs commands, which must be the same for all managers of a pool
-    public static ManagedPools open(
-            List<PoolDefinition> definitions,
-            OrderKey key,
-            PoolOverrides poolOverrides,
-            MachineRuns runs,
-            InstantSource time)
-            throws IOException, InterruptedException {
-        return new ManagedPools(definitions, key, poolOverrides, runs, time, true);
-    }
-
-    /// Creates an instance without a background thread. The caller must call `tick`.
-    static ManagedPools withoutTicker(
-            List<PoolDefinition> definitions,
-            OrderKey key,
-            PoolOverrides poolOverrides,
-            MachineRuns runs,
-            InstantSource time)
-            throws IOException, InterruptedException {
-        return new ManagedPools(definitions, key, poolOverrides, runs, time, false);
+    /// Starts the thread that calls `tick` periodically.
+    public ManagedPools start() {
+        ticker = Optional.of(Threads.start("pools", this::run));
+        return this;
     }
 
     private void run() throws InterruptedException {
@@ -208,7 +192,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
     }
 
     private static Place place(PoolController.Snapshot snapshot, Slot slot) {
-        Optional<Rented> machine = slot.state() instanceof SlotState.Taken taken
+        Optional<MachineDetails> machine = slot.state() instanceof SlotState.Taken taken
                 ? Optional.ofNullable(snapshot.machines().get(taken.token())).map(Found::rented)
                 : Optional.empty();
         return new Place(slot.number(), slot.state(), machine);

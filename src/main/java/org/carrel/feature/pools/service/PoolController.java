@@ -20,17 +20,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.PoolEffect;
-import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.Slot;
 import org.carrel.feature.pools.model.SlotState;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +83,7 @@ final class PoolController implements AutoCloseable {
     private volatile Snapshot snapshot;
     private volatile Optional<String> listFailure = Optional.empty();
 
-    PoolController(Parts parts, Collection<Run> month) {
+    PoolController(Parts parts, Collection<MachineRun> month) {
         this.parts = parts;
         Instant now = parts.time().instant();
         PoolState state = PoolState.initial(parts.rules(), now.getEpochSecond(), month);
@@ -197,7 +197,7 @@ final class PoolController implements AutoCloseable {
         parts.runs()
                 .recordSlots(
                         name(),
-                        snapshot.state().slots(),
+                        snapshot.state().observations(),
                         parts.type(),
                         hour,
                         parts.time().instant());
@@ -213,7 +213,7 @@ final class PoolController implements AutoCloseable {
                 name(),
                 epoch);
         runAsync(() -> {
-            List<Run> month = month();
+            List<MachineRun> month = month();
             post(() -> {
                 isRestarting = false;
                 PoolState state = PoolState.initial(snapshot.rules(), epoch, month);
@@ -224,7 +224,7 @@ final class PoolController implements AutoCloseable {
         });
     }
 
-    private List<Run> month() {
+    private List<MachineRun> month() {
         try {
             return parts.runs().endedThisMonth(name(), parts.time().instant());
         } catch (InterruptedException closed) {
@@ -366,7 +366,8 @@ final class PoolController implements AutoCloseable {
                         user,
                         waited.toMillis(),
                         token);
-            case PoolEffect.RecordWait wait -> parts.runs().recordWait(name(), wait, parts.type());
+            case PoolEffect.RecordWait wait ->
+                parts.runs().recordWait(name(), wait.user(), wait.since(), wait.until(), wait.given(), parts.type());
             case PoolEffect.RecordRun(var run) -> {
                 parts.runs()
                         .recordRun(run, parts.type(), snapshot.rules().cost().hour());

@@ -22,6 +22,7 @@ import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.model.SlotState;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.AccessRequest.Traffic;
@@ -243,7 +244,7 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
     /// manager started keeps its previous owner, because machines are never reassigned. A machine that has never
     /// reported belongs to the user for whom it was launched, so that this user can wait at its URL.
     private static List<Machine> assignedMachines(Pools.Pool pool, Pools.Place slot, Snapshot before) {
-        Optional<Pools.Rented> rented = slot.machine();
+        Optional<MachineDetails> rented = slot.machine();
         if (rented.isEmpty()) return List.of();
         String id = rented.get().id();
         String name = pool.rules().name();

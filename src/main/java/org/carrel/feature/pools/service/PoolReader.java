@@ -18,11 +18,11 @@ import org.carrel.base.yaml.SettingsTree;
 import org.carrel.config.CalendarReader;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.pools.model.EngineGuarantees;
 import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolRules.Binding;
-import org.carrel.feature.pools.model.SlotToken;
 
 /// Reads the `pools:` section, which has one entry for each pool of cloud instances.
 public final class PoolReader {

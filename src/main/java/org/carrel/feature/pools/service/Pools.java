@@ -1,13 +1,11 @@
 package org.carrel.feature.pools.service;
 
 import java.io.IOException;
-import java.net.URI;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.model.PoolPlan;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.SlotState;
@@ -57,7 +55,7 @@ public interface Pools {
         }
     }
 
-    record Place(int number, SlotState state, Optional<Rented> machine) {
+    record Place(int number, SlotState state, Optional<MachineDetails> machine) {
         /// Returns the user to whom the machine is assigned or about to be assigned, if known.
         public Optional<UserId> user() {
             return switch (state) {
@@ -66,19 +64,6 @@ public interface Pools {
                 case SlotState.Booting booting -> booting.bound();
                 default -> Optional.empty();
             };
-        }
-    }
-
-    /// A machine, as the cloud provider describes it.
-    /// @param id the instance ID, such as `i-0abc`, which legacy clients also use
-    /// @param type the instance type, such as `t3.large`
-    /// @param web the URL of the machine's web server, for use by gateways only
-    /// @param key the name of the SSH key pair for administrators
-    /// @param tags the machine's tags, except for Carrel's own
-    record Rented(
-            String id, String type, Instant began, Optional<URI> web, Optional<String> key, Map<String, String> tags) {
-        public Rented {
-            tags = Map.copyOf(tags);
         }
     }
 

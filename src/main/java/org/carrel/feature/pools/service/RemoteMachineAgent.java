@@ -11,10 +11,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.carrel.domain.idle.ActivitySignals;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.PoolEvent;
-import org.carrel.feature.pools.model.SlotToken;
 import org.carrel.feature.pools.service.MachineAgentProtocol.OrderRequest;
 import org.carrel.feature.pools.service.MachineAgentProtocol.OrderResponse;
 

@@ -5,16 +5,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.simulation.InvariantViolation;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.Ownership;
 import org.carrel.feature.pools.model.PoolEffect;
-import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.SlotState.Ready;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 
 /// Checks a simulated pool's invariants against the state of the engine and the users, not the pool managers' beliefs.
 /// "Eventually" means after a long time without faults.
@@ -179,7 +179,7 @@ final class PoolInvariants {
         if (world.scenario.forgets()) return;
         for (SimulatedCloudMachine machine : world.cloud.machines)
             for (RentedMachine run : machine.runs()) {
-                Optional<Run> entered = Optional.ofNullable(world.ledger.get(run.token() + " " + run.began()));
+                Optional<MachineRun> entered = Optional.ofNullable(world.ledger.get(run.token() + " " + run.began()));
                 boolean isLate = run.until().orElseThrow().plusSeconds(60).isAfter(world.cloud.time());
                 if (isLate && entered.isEmpty()) continue;
                 if (entered.filter(found ->

@@ -6,6 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import org.carrel.base.simulation.Simulation;
+import org.carrel.base.simulation.SimulationScenario;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.feature.pools.model.EngineGuarantees;
@@ -18,7 +21,7 @@ import org.carrel.feature.pools.model.PoolRules.Binding;
 /// @param byTags whether instances are assigned through the engine's tags, which Carrel itself does not do
 /// @param forgets whether the engine lists terminated instances only briefly
 /// @param faultsEnd the time at which the faults stop
-record PoolScenario(
+public record PoolScenario(
         long seed,
         PoolRules rules,
         int managers,
@@ -27,7 +30,8 @@ record PoolScenario(
         boolean forgets,
         List<PoolInput> inputs,
         long faultsEnd,
-        long length) {
+        long length)
+        implements SimulationScenario {
     static final long SECOND = 1_000_000;
     static final long MINUTE = 60 * SECOND;
     /// The hourly price of an instance, in millionths of the currency unit.
@@ -35,7 +39,7 @@ record PoolScenario(
     private static final long FAULTS_END = 25 * MINUTE;
     private static final long LENGTH = 50 * MINUTE;
 
-    PoolScenario {
+    public PoolScenario {
         inputs = List.copyOf(inputs);
     }
 
@@ -44,7 +48,7 @@ record PoolScenario(
     }
 
     /// Generates a scenario. As in `ScenarioGenerator`, each seed enables only some kinds of fault.
-    static PoolScenario of(long seed) {
+    public static PoolScenario of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         boolean warm = random.nextInt(4) > 0;
         int max = 2 + random.nextInt(5);
@@ -166,5 +170,22 @@ record PoolScenario(
                 PoolRules.Cost.NONE,
                 new IdlePolicy(Optional.of(Duration.ofMinutes(5)), Duration.ofMinutes(1), Optional.empty()),
                 new EngineGuarantees(Duration.ofMinutes(15), Duration.ofMinutes(2)));
+    }
+
+    @Override
+    public Simulation newSimulation() {
+        return new PoolSimulation(this);
+    }
+
+    /// Removes each input that is not needed for the failure.
+    @Override
+    public PoolScenario shrink(Predicate<SimulationScenario> stillFails) {
+        PoolScenario small = this;
+        for (PoolInput input : inputs) {
+            List<PoolInput> fewer = new ArrayList<>(small.inputs());
+            fewer.remove(input);
+            if (stillFails.test(small.with(fewer))) small = small.with(fewer);
+        }
+        return small;
     }
 }

@@ -7,51 +7,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
-import org.carrel.base.simulation.SimulationScheduler;
-import org.carrel.base.simulation.StatelessRandom;
-import org.carrel.domain.app.ExpectedUsers;
-import org.carrel.feature.pools.model.PoolEffect.Run;
+import org.carrel.base.simulation.Simulation;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolRules;
+import org.carrel.feature.usage.api.MachineRun;
 
-/// Simulates a pool's engine, managers and users on one thread. The real classes in `domain/pool` make all decisions.
-final class PoolSimulation {
+/// Simulates a pool's engine, managers and users on one thread. The real classes in `model` make all decisions.
+final class PoolSimulation extends Simulation {
     private static final long SETTLE_TIME = 10 * PoolScenario.MINUTE;
     static final Instant START_TIME = Instant.parse("2026-03-02T08:00:00Z");
 
     final PoolScenario scenario;
-    final SimulationScheduler scheduler = new SimulationScheduler();
     final SplittableRandom random;
     final SimulatedCloud cloud;
     /// The persistent ledger that all managers share.
-    final Map<String, Run> ledger = new LinkedHashMap<>();
+    final Map<String, MachineRun> ledger = new LinkedHashMap<>();
     final List<SimulatedPoolProcess> managers = new ArrayList<>();
     final SimulatedPoolUsers users;
     final PoolInvariants invariants;
-    private final Consumer<String> trace;
-    private final boolean isTraced;
     /// The configured rules, including an administrator's changes.
     private PoolRules settings;
     private long drainedUntil;
     private int peakSlots;
     private long epochs;
-    private long events;
-    private long fingerprint;
 
     PoolSimulation(PoolScenario scenario) {
-        this(scenario, _ -> {}, false);
-    }
-
-    /// @param trace receives a description of every step
-    PoolSimulation(PoolScenario scenario, Consumer<String> trace) {
-        this(scenario, trace, true);
-    }
-
-    private PoolSimulation(PoolScenario scenario, Consumer<String> trace, boolean isTraced) {
         this.scenario = scenario;
-        this.trace = trace;
-        this.isTraced = isTraced;
         this.random = new SplittableRandom(~scenario.seed());
         this.settings = scenario.rules();
         this.peakSlots = settings.max();
@@ -61,13 +42,13 @@ final class PoolSimulation {
         for (int i = 0; i < scenario.managers(); i++) managers.add(new SimulatedPoolProcess(this, i));
     }
 
-    /// @throws InvariantViolation if an invariant is violated
-    void run() {
+    @Override
+    public void run() {
         for (SimulatedPoolProcess manager : managers)
             scheduler.scheduleAfter(random.nextLong(5_000_000), () -> manager.start(nextEpoch()));
         scenario.inputs().forEach(input -> scheduler.scheduleAt(input.at(), () -> apply(input)));
         scheduler.scheduleAt(scenario.faultsEnd(), this::endFaults);
-        while (scheduler.step(scenario.length())) events++;
+        runUntil(scenario::length);
         invariants.checkLedger();
     }
 
@@ -77,7 +58,7 @@ final class PoolSimulation {
 
     /// Returns the rules that currently apply. A drained pool keeps no warm instances.
     PoolRules rules() {
-        return isDrained() ? with(0, settings.max(), 0, List.of()) : settings;
+        return isDrained() ? settings.drained() : settings;
     }
 
     boolean isDrained() {
@@ -89,33 +70,8 @@ final class PoolSimulation {
         return peakSlots;
     }
 
-    private PoolRules with(int minFree, int max, int stopped, List<ExpectedUsers> expected) {
-        return new PoolRules(
-                settings.name(),
-                max,
-                minFree,
-                stopped,
-                settings.binding(),
-                expected,
-                settings.pace(),
-                settings.cost(),
-                settings.idle(),
-                settings.engine());
-    }
-
-    long events() {
-        return events;
-    }
-
-    /// Returns a hash of all steps, which is identical for repeated runs and almost certainly differs between
-    /// scenarios.
-    long fingerprint() {
-        return fingerprint;
-    }
-
     void note(String what, int who, Object detail) {
-        fingerprint = StatelessRandom.mix(fingerprint ^ scheduler.now() ^ what.hashCode() ^ (long) who << 32);
-        if (isTraced) trace.accept(String.format("%12.3f %-7s %d %s", scheduler.now() / 1e6, what, who, detail));
+        recordStep(what, who, () -> String.format("%12.3f %-7s %d %s", scheduler.now() / 1e6, what, who, detail));
     }
 
     private long nextEpoch() {
@@ -137,7 +93,7 @@ final class PoolSimulation {
                 managers.get(number).process.pause(time);
             case PoolInput.EngineFault(var at, var kind, var time) -> cloud.injectFault(kind, at + time);
             case PoolInput.Resizes(var _, var minFree, var max) -> {
-                settings = with(minFree, max, settings.stopped(), settings.expected());
+                settings = settings.resized(minFree, max);
                 peakSlots = Math.max(peakSlots, max);
             }
             case PoolInput.Drains(var at, var time) -> drainedUntil = Math.max(drainedUntil, at + time);

@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolEvent.Refusal;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.RentedMachine.Status;
-import org.carrel.feature.pools.model.SlotToken;
 
 /// Simulates a cloud engine such as EC2. Launches are idempotent per token for as long as the engine remembers the
 /// token. Each instance's listing and tags may be up to 30 seconds out of date, and the last write to a tag wins.

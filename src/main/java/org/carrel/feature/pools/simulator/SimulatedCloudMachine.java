@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.simulation.InvariantViolation;
 import org.carrel.domain.idle.ActivitySignals;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.Ownership;
@@ -16,7 +17,6 @@ import org.carrel.feature.pools.model.OwnershipRecord;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.RentedMachine.Status;
-import org.carrel.feature.pools.model.SlotToken;
 
 /// A simulated cloud instance and its agent. It keeps a history of its states, so that the engine can report outdated
 /// information.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.carrel.base.simulation.SimulatedProcess;
 import org.carrel.domain.idle.ActivitySignals;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.Ownership;
@@ -17,7 +18,6 @@ import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.Slot;
 import org.carrel.feature.pools.model.SlotState;
-import org.carrel.feature.pools.model.SlotToken;
 
 /// Runs a pool manager's real `PoolState` in a simulated process that has clock skew and call latency, and that can
 /// crash or pause.

@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolEvent;
-import org.carrel.feature.pools.model.SlotToken;
 
 /// Simulates the users of a pool. Each user polls randomly chosen pool managers until an instance is assigned, and then
 /// types occasionally.

@@ -11,8 +11,8 @@ import org.carrel.base.http.Request;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.route.MachinePath;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.service.Pools;
-import org.carrel.feature.pools.service.Pools.Rented;
 import org.carrel.feature.pools.service.Pools.Wanted;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.page.DeepLink;
@@ -42,8 +42,9 @@ public record MachinePages(PageResponses responses, PortalLinks links, Pools poo
             return responses.tryLaterPage(
                     request, "impossible", "This app cannot be started", reason, Duration.ofMinutes(1));
         }
-        Optional<String> machine =
-                wanted instanceof Wanted.Given given ? given.place().machine().map(Rented::id) : Optional.empty();
+        Optional<String> machine = wanted instanceof Wanted.Given given
+                ? given.place().machine().map(MachineDetails::id)
+                : Optional.empty();
         String reason = wanted instanceof Wanted.Waiting waiting ? waiting.why() : Entry.OK;
         audit.note(Entry.of(EventType.MACHINE_WANTED, user, reason)
                 .with("pool", app.pool())

@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.model.SlotState;
 import org.carrel.feature.pools.service.Pools.Listing;
 import org.carrel.feature.pools.service.Pools.Place;
 import org.carrel.feature.pools.service.Pools.Pool;
-import org.carrel.feature.pools.service.Pools.Rented;
 
 /// Converts pools into their REST representation.
 final class PoolMapper {
@@ -67,9 +67,9 @@ final class PoolMapper {
                 details.since().orElse(null),
                 details.user().map(UserId::value).orElse(null),
                 details.reason().orElse(null),
-                place.machine().map(Rented::id).orElse(null),
-                place.machine().map(Rented::type).orElse(null),
-                place.machine().map(Rented::began).orElse(null));
+                place.machine().map(MachineDetails::id).orElse(null),
+                place.machine().map(MachineDetails::type).orElse(null),
+                place.machine().map(MachineDetails::began).orElse(null));
     }
 
     private static StateDetails detailsOf(SlotState state, boolean isListed) {

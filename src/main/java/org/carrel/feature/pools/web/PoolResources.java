@@ -8,6 +8,7 @@ import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.feature.pools.service.Pools.Listing;
 import org.carrel.feature.pools.service.Pools.Pool;
@@ -105,7 +106,7 @@ public record PoolResources(Pools pools, Audit audit) {
                 apiCall.auditEntry(EventType.MACHINE_END)
                         .with("pool", pool.rules().name())
                         .with("slot", slot.number())
-                        .with("machine", slot.machine().map(Pools.Rented::id).orElse("none"))
+                        .with("machine", slot.machine().map(MachineDetails::id).orElse("none"))
                         .with("now", atOnce),
                 () -> pools.retire(pool.rules().name(), slot.number(), atOnce));
     }

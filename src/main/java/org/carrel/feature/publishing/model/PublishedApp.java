@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.session.LogReaders;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
@@ -52,5 +54,15 @@ public record PublishedApp(
         Audience audience = history.live().isPresent() ? permissions.audience() : Audience.only(owners(), Set.of());
         if (pathMode && !trusted) audience = Audience.only(authors, Set.of());
         return audience.managedByUsers(owners());
+    }
+
+    /// Returns who may read the log of a session. A session from an earlier Carrel version has no GUID, and belongs to
+    /// this app only if the app was deployed before the session started.
+    public LogReaders logReaders(Session session) {
+        boolean isItsOwn = session.publishedApp()
+                .map(guid()::equals)
+                .orElseGet(() ->
+                        history().deployments().stream().anyMatch(it -> !it.at().isAfter(session.since())));
+        return isItsOwn && !deleted() ? new LogReaders(owners()) : LogReaders.NO_OWNERS;
     }
 }

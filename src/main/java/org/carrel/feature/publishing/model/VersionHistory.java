@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.domain.app.SessionVersion;
 
 /// The versions of a published app and their deployments. The live version is not stored. It follows from the
 /// deployments, so a failed version never becomes live, in whatever order the nodes receive them.
@@ -140,5 +141,25 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
                 .filter(it -> it.activates() && it.succeeded() && seen.add(it.version()))
                 .limit(2)
                 .toList();
+    }
+
+    /// Returns the version that a session of this release runs.
+    public SessionVersion versionOf(String release, String sessionName) {
+        // Identical uploads can share a release.
+        List<AppVersion> candidates = built().filter(
+                        version -> version.release().map(Release::name).equals(Optional.of(release)))
+                .toList();
+        Optional<AppVersion> current = candidates.stream()
+                .filter(version -> version.previewName().equals(sessionName))
+                .findFirst()
+                .or(() -> live().filter(candidates::contains));
+        Optional<Integer> number =
+                current.or(() -> candidates.stream().findFirst()).map(AppVersion::number);
+        if (current.isPresent() || live().isEmpty()) return new SessionVersion(number, SessionVersion.Status.CURRENT);
+        return new SessionVersion(
+                number,
+                number.orElse(0) > live().get().number()
+                        ? SessionVersion.Status.WITHDRAWN
+                        : SessionVersion.Status.SUPERSEDED);
     }
 }

@@ -22,12 +22,12 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Launching;
-import org.carrel.domain.app.LogReaders;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.TrialSessionKeys;
@@ -279,8 +279,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         return session.release()
                 .filter(_ -> !TrialSessionKeys.isTrial(session.key()))
                 .flatMap(release -> appOf(session)
-                        .map(app -> SessionVersion.of(
-                                app.history(), release, session.key().name())));
+                        .map(app ->
+                                app.history().versionOf(release, session.key().name())));
     }
 
     @Override
@@ -290,7 +290,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         boolean isAmbiguous = session.publishedApp().isEmpty() && parts.store().isContested(session.app());
         return Optional.of(appOf(session)
                 .filter(_ -> !isAmbiguous)
-                .map(app -> LogReaders.of(app, session))
+                .map(app -> app.logReaders(session))
                 .orElse(LogReaders.NO_OWNERS));
     }
 

@@ -2,6 +2,8 @@ package org.carrel.feature.usage.api;
 
 import static org.carrel.domain.Require.require;
 
+import org.carrel.domain.quota.Prices;
+
 /// The CPU time, memory and money consumed during a period.
 /// @param cpuMillis the CPU time, in milliseconds of one core
 /// @param memoryMibSeconds the memory usage in MiB, multiplied by its duration in seconds
@@ -18,6 +20,15 @@ public record ResourceConsumption(long cpuMillis, long memoryMibSeconds, long mo
     public ResourceConsumption plus(ResourceConsumption other) {
         return new ResourceConsumption(
                 cpuMillis + other.cpuMillis, memoryMibSeconds + other.memoryMibSeconds, money + other.money);
+    }
+
+    /// Adds new consumption at these prices, without repricing the earlier consumption. Rounding errors do not
+    /// accumulate, because each increment is the difference of two rounded totals.
+    public ResourceConsumption plus(long moreCpuMillis, long moreMibSeconds, Prices prices) {
+        long cpu = cpuMillis + moreCpuMillis;
+        long memory = memoryMibSeconds + moreMibSeconds;
+        return new ResourceConsumption(
+                cpu, memory, money + prices.cost(cpu, memory) - prices.cost(cpuMillis, memoryMibSeconds));
     }
 
     /// Returns the consumption during part of a period of length `whole`, assuming a constant rate. Adjacent parts

@@ -21,7 +21,7 @@ public interface UsageReports extends QuotaUsage {
     Report report(UsageQuery usageQuery) throws IOException, InterruptedException;
 
     /// @param unreachable the nodes that did not respond, whose usage is missing
-    record Report(List<UsageAggregator.Line> lines, Set<NodeName> unreachable) {
+    record Report(List<UsageLine> lines, Set<NodeName> unreachable) {
         public Report {
             lines = List.copyOf(lines);
             unreachable = Set.copyOf(unreachable);
@@ -33,7 +33,7 @@ public interface UsageReports extends QuotaUsage {
             throws IOException, InterruptedException {
         Report report = report(new UsageQuery(UsageQuery.GroupBy.USER, List.of(from, until), false, user, app));
         Map<String, Duration> byUser = new HashMap<>();
-        for (UsageAggregator.Line line : report.lines())
+        for (UsageLine line : report.lines())
             byUser.merge(line.name(), line.sums().assignedTime(), Duration::plus);
         return new Totals(byUser, report.unreachable());
     }

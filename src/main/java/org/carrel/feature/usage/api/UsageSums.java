@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
-import org.carrel.feature.usage.model.UsageCategory;
 
 /// The totals of a set of usage periods.
 /// @param millis the time in each usage category; categories without any time are omitted

@@ -10,29 +10,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.model.PoolEffect.Run;
-import org.carrel.feature.pools.model.Slot;
-import org.carrel.feature.pools.model.SlotState.Assigned;
-import org.carrel.feature.pools.model.SlotState.Booting;
-import org.carrel.feature.pools.model.SlotState.Draining;
-import org.carrel.feature.pools.model.SlotState.Empty;
-import org.carrel.feature.pools.model.SlotState.Launching;
-import org.carrel.feature.pools.model.SlotState.Offered;
-import org.carrel.feature.pools.model.SlotState.Ready;
-import org.carrel.feature.pools.model.SlotState.Stopped;
-import org.carrel.feature.pools.model.SlotState.Terminating;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.api.MachineObservation;
+import org.carrel.feature.usage.api.MachineObservation.Running;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageCategory;
 
 /// Computes the usage periods of cloud instances.
 ///
-/// The pool engine reports when an instance started and stopped (a `Run`), which determines the cost. Pool managers
-/// observe what the instance was used for, but their observations may be late or overlap. Both kinds of record are
-/// therefore stored unchanged, and `reconcile` combines them at query time.
+/// The pool engine reports when an instance started and stopped (a `MachineRun`), which determines the cost. Pool
+/// managers observe what the instance was used for, but their observations may be late or overlap. Both kinds of record
+/// are therefore stored unchanged, and `reconcile` combines them at query time.
 public final class MachinePeriods {
     /// An instance type and its price.
     /// @param type the engine's name for the type, such as `t3.large`
@@ -40,7 +31,7 @@ public final class MachinePeriods {
     public record Model(String type, long hourCost) {}
 
     /// A finished run, together with the instance type and price.
-    public record FinishedRun(Run run, Model model) {}
+    public record FinishedRun(MachineRun run, Model model) {}
 
     private MachinePeriods() {}
 
@@ -48,72 +39,46 @@ public final class MachinePeriods {
     /// @param before the instance's latest period known to this pool manager
     /// @return empty if the slot has no running instance
     public static Optional<UsagePeriod> observe(
-            Optional<UsagePeriod> before, Slot slot, Model model, Function<Owner, Set<String>> groups, Instant time) {
+            Optional<UsagePeriod> before,
+            MachineObservation seen,
+            Model model,
+            Function<Owner, Set<String>> groups,
+            Instant time) {
         Instant now = time.truncatedTo(ChronoUnit.MILLIS);
-        return switch (slot.state()) {
-            case Empty empty -> Optional.empty();
-            case Stopped stopped -> Optional.empty();
-            case Launching launching -> Optional.empty();
-            case Booting(var token, var bound, var since, var _) ->
-                Optional.of(continueOrStart(before, token, UsageCategory.BOOTING, bound, since, model, groups, now));
-            case Ready(var token, var since) ->
-                Optional.of(continueOrStart(
-                        before, token, UsageCategory.WARM, Optional.empty(), since, model, groups, now));
-            case Offered(var token, var to, var since) ->
-                Optional.of(continueOrStart(
-                        before, token, UsageCategory.WARM, Optional.empty(), since, model, groups, now));
-            case Assigned(var token, var user, var since, var verdict) -> {
-                // The first observation never counts as idle, because other pool managers may have seen the instance in
-                // use.
-                boolean isFirst = before.filter(
-                                usagePeriod -> usagePeriod.owner().equals(user))
-                        .isEmpty();
-                UsageCategory use =
-                        isFirst || verdict instanceof IdleVerdict.Keep ? UsageCategory.USED : UsageCategory.IDLE;
-                yield Optional.of(continueOrStart(before, token, use, Optional.of(user), since, model, groups, now));
-            }
-            // An instance that is shutting down keeps its previous usage category.
-            case Draining draining -> before.map(usagePeriod -> extend(usagePeriod, model, now));
-            case Terminating terminating -> before.map(usagePeriod -> extend(usagePeriod, model, now));
+        return switch (seen) {
+            case MachineObservation.Off _ -> Optional.empty();
+            case Running running -> Optional.of(continueOrStart(before, running, model, groups, now));
+            case MachineObservation.Stopping _ -> before.map(period -> extend(period, model, now));
         };
     }
 
     private static UsagePeriod continueOrStart(
-            Optional<UsagePeriod> before,
-            SlotToken token,
-            UsageCategory use,
-            Optional<UserId> user,
-            Instant since,
-            Model model,
-            Function<Owner, Set<String>> groups,
-            Instant now) {
-        Owner owner = user.isPresent() ? user.get() : Role.ITSELF.of(token.pool());
+            Optional<UsagePeriod> before, Running seen, Model model, Function<Owner, Set<String>> groups, Instant now) {
+        SlotToken token = seen.token();
+        Owner owner = seen.user().isPresent() ? seen.user().get() : Role.ITSELF.of(token.pool());
+        Optional<UsagePeriod> ofOwner = before.filter(period -> period.owner().equals(owner));
+        // The first observation never counts as idle, because other pool managers may have seen the instance in use.
+        UsageCategory use = ofOwner.isEmpty() && seen.use() == UsageCategory.IDLE ? UsageCategory.USED : seen.use();
         Optional<UsagePeriod> same =
-                before.filter(usagePeriod -> usagePeriod.subject().name().equals(token.text())
-                        && usagePeriod.use() == use
-                        && usagePeriod.owner().equals(owner));
+                ofOwner.filter(period -> period.subject().name().equals(token.text()) && period.use() == use);
         if (same.isPresent()) return extend(same.get(), model, now);
         // The instance reports only when this user first used it. Later periods start when they are observed.
-        boolean isFirst =
-                before.filter(usagePeriod -> usagePeriod.owner().equals(owner)).isEmpty();
-        Instant from = isFirst && since.isBefore(now) ? since.truncatedTo(ChronoUnit.MILLIS) : now;
-        UsagePeriod fresh = new UsagePeriod(
-                new UsagePeriod.Subject(token.text(), true),
-                from,
-                from,
-                use,
-                owner,
-                groups.apply(owner),
-                new AppId(token.pool()),
-                model.type(),
-                "",
-                ResourceConsumption.NOTHING);
-        return extend(fresh, model, now);
+        Instant from =
+                ofOwner.isEmpty() && seen.since().isBefore(now) ? seen.since().truncatedTo(ChronoUnit.MILLIS) : now;
+        return extend(start(token, from, use, owner, groups.apply(owner), model), model, now);
     }
 
-    private static UsagePeriod extend(UsagePeriod usagePeriod, Model model, Instant until) {
-        Instant end = until.isAfter(usagePeriod.until()) ? until : usagePeriod.until();
-        return usagePeriod.extend(end, cost(model, usagePeriod.from(), end));
+    private static UsagePeriod start(
+            SlotToken token, Instant at, UsageCategory use, Owner owner, Set<String> groups, Model model) {
+        UsagePeriod.Subject subject = new UsagePeriod.Subject(token.text(), true);
+        AppId pool = new AppId(token.pool());
+        return new UsagePeriod(
+                subject, at, at, use, owner, groups, pool, model.type(), "", ResourceConsumption.NOTHING);
+    }
+
+    private static UsagePeriod extend(UsagePeriod period, Model model, Instant until) {
+        Instant end = until.isAfter(period.until()) ? until : period.until();
+        return period.extend(end, cost(model, period.from(), end));
     }
 
     private static ResourceConsumption cost(Model model, Instant from, Instant until) {
@@ -145,68 +110,40 @@ public final class MachinePeriods {
         Instant from = finishedRun.run().from().truncatedTo(ChronoUnit.MILLIS);
         Instant until = finishedRun.run().until().truncatedTo(ChronoUnit.MILLIS);
         Owner nobody = Role.ITSELF.of(token.pool());
-        UsagePeriod present = new UsagePeriod(
-                new UsagePeriod.Subject(token.text(), true),
-                from,
-                from,
-                UsageCategory.BOOTING,
-                nobody,
-                Set.of(),
-                new AppId(token.pool()),
-                finishedRun.model().type(),
-                "",
-                ResourceConsumption.NOTHING);
-        List<UsagePeriod> usagePeriods = new ArrayList<>();
+        UsagePeriod present = start(token, from, UsageCategory.BOOTING, nobody, Set.of(), finishedRun.model());
+        List<UsagePeriod> periods = new ArrayList<>();
         for (UsagePeriod next : byTime) {
             if (!next.from().isBefore(until)) break;
             if (!next.until().isAfter(from)) continue;
             Instant boundary = next.from().isAfter(from) ? next.from() : from;
-            if (boundary.isAfter(present.from())) usagePeriods.add(endingAt(present, boundary, finishedRun.model()));
+            if (boundary.isAfter(present.from())) periods.add(endingAt(present, boundary, finishedRun.model()));
             present = startingAt(next, boundary);
         }
-        usagePeriods.add(endingAt(present, until, finishedRun.model()));
-        return usagePeriods;
+        periods.add(endingAt(present, until, finishedRun.model()));
+        return periods;
     }
 
     /// Returns the periods observed so far for an instance that is still running.
     private static List<UsagePeriod> periodsOfCurrentRun(List<UsagePeriod> byTime, Instant after) {
-        List<UsagePeriod> usagePeriods = new ArrayList<>();
+        List<UsagePeriod> periods = new ArrayList<>();
         for (int i = 0; i < byTime.size(); i++) {
-            UsagePeriod usagePeriod = byTime.get(i);
-            if (usagePeriod.from().isBefore(after)) continue;
-            boolean overlaps = i + 1 < byTime.size() && byTime.get(i + 1).from().isBefore(usagePeriod.until());
-            Instant until = overlaps ? byTime.get(i + 1).from() : usagePeriod.until();
-            long whole = usagePeriod.length().toMillis();
-            long part = Duration.between(usagePeriod.from(), until).toMillis();
+            UsagePeriod period = byTime.get(i);
+            if (period.from().isBefore(after)) continue;
+            boolean overlaps = i + 1 < byTime.size() && byTime.get(i + 1).from().isBefore(period.until());
+            Instant until = overlaps ? byTime.get(i + 1).from() : period.until();
+            long whole = period.length().toMillis();
+            long part = Duration.between(period.from(), until).toMillis();
             if (part > 0)
-                usagePeriods.add(cut(
-                        usagePeriod,
-                        usagePeriod.from(),
-                        until,
-                        usagePeriod.drawn().part(0, part, whole)));
+                periods.add(period.between(period.from(), until, period.drawn().part(0, part, whole)));
         }
-        return usagePeriods;
+        return periods;
     }
 
-    private static UsagePeriod startingAt(UsagePeriod usagePeriod, Instant from) {
-        return cut(usagePeriod, from, from, ResourceConsumption.NOTHING);
+    private static UsagePeriod startingAt(UsagePeriod period, Instant from) {
+        return period.between(from, from, ResourceConsumption.NOTHING);
     }
 
-    private static UsagePeriod endingAt(UsagePeriod usagePeriod, Instant until, Model model) {
-        return cut(usagePeriod, usagePeriod.from(), until, cost(model, usagePeriod.from(), until));
-    }
-
-    private static UsagePeriod cut(UsagePeriod usagePeriod, Instant from, Instant until, ResourceConsumption drawn) {
-        return new UsagePeriod(
-                usagePeriod.subject(),
-                from,
-                until,
-                usagePeriod.use(),
-                usagePeriod.owner(),
-                usagePeriod.groups(),
-                usagePeriod.app(),
-                usagePeriod.place(),
-                usagePeriod.launcher(),
-                drawn);
+    private static UsagePeriod endingAt(UsagePeriod period, Instant until, Model model) {
+        return period.between(period.from(), until, cost(model, period.from(), until));
     }
 }

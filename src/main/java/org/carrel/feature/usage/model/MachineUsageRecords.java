@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.feature.pools.model.SlotToken;
+import java.util.stream.Collectors;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 
 /// The usage records of cloud instances. Several nodes may have overlapping or incomplete records of the same instance.
@@ -39,20 +40,18 @@ public record MachineUsageRecords(List<UsagePeriod> seen, List<FinishedRun> runs
 
     /// Returns the billable periods, without overlaps between the periods of one instance.
     public List<UsagePeriod> reconciledPeriods() {
-        Map<SlotToken, MachineUsageRecords> byMachine = new HashMap<>();
-        for (UsagePeriod usagePeriod : seen)
-            SlotToken.parse(usagePeriod.subject().name())
-                    .ifPresent(token -> byMachine.merge(
-                            token,
-                            new MachineUsageRecords(List.of(usagePeriod), List.of(), List.of()),
-                            MachineUsageRecords::concat));
-        for (FinishedRun ran : runs)
-            byMachine.merge(
-                    ran.run().token(),
-                    new MachineUsageRecords(List.of(), List.of(ran), List.of()),
-                    MachineUsageRecords::concat);
+        Map<SlotToken, List<UsagePeriod>> seenByMachine = new HashMap<>();
+        for (UsagePeriod period : seen)
+            SlotToken.parse(period.subject().name())
+                    .ifPresent(token -> seenByMachine
+                            .computeIfAbsent(token, _ -> new ArrayList<>())
+                            .add(period));
+        Map<SlotToken, List<FinishedRun>> runsByMachine =
+                runs.stream().collect(Collectors.groupingBy(it -> it.run().token()));
+        for (SlotToken token : runsByMachine.keySet()) seenByMachine.putIfAbsent(token, List.of());
         List<UsagePeriod> all = new ArrayList<>();
-        byMachine.forEach((token, facts) -> all.addAll(MachinePeriods.reconcile(token, facts.seen, facts.runs)));
+        seenByMachine.forEach((token, periods) ->
+                all.addAll(MachinePeriods.reconcile(token, periods, runsByMachine.getOrDefault(token, List.of()))));
         return all;
     }
 
@@ -72,13 +71,5 @@ public record MachineUsageRecords(List<UsagePeriod> seen, List<FinishedRun> runs
             all.add(one);
         }
         return List.copyOf(all);
-    }
-
-    private MachineUsageRecords concat(MachineUsageRecords more) {
-        List<UsagePeriod> usagePeriods = new ArrayList<>(seen);
-        usagePeriods.addAll(more.seen);
-        List<FinishedRun> ended = new ArrayList<>(runs);
-        ended.addAll(more.runs);
-        return new MachineUsageRecords(usagePeriods, ended, List.of());
     }
 }

@@ -9,7 +9,6 @@ import java.time.temporal.TemporalAdjusters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.carrel.feature.usage.api.UsageQuery;
 
@@ -25,11 +24,6 @@ public enum ReportInterval {
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    public static Optional<ReportInterval> of(String word) {
-        for (ReportInterval step : values()) if (step.word().equals(word)) return Optional.of(step);
-        return Optional.empty();
     }
 
     /// Returns the interval boundaries for a `UsageQuery`. If there are too many intervals, the list is cut short

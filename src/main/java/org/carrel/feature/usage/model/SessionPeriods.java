@@ -20,6 +20,7 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.OfApp;
 import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageCategory;
 
 /// Divides a session's lifetime, from its reservation to its end, into contiguous usage periods. A restart or a late
 /// observation can shift the boundary between two periods, but never changes the total.
@@ -155,7 +156,7 @@ public final class SessionPeriods {
         long taken = Math.max(0, observation.cpuMillis() - accounting.cpuMillis());
         long cpu = whole == 0 ? taken : Math.round((double) taken * millis / whole);
         long memory = Math.round(millis / 1000.0 * (observation.memoryBytes() / (double) (1 << 20)));
-        ResourceConsumption drawn = prices.addConsumption(period.drawn(), cpu, memory);
+        ResourceConsumption drawn = period.drawn().plus(cpu, memory, prices);
         String launcher = observation.launcher().isEmpty() ? period.launcher() : observation.launcher();
         return new AccountingState(period.withLauncher(launcher).extend(until, drawn), accounting.cpuMillis() + cpu);
     }

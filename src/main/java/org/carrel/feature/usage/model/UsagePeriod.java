@@ -8,6 +8,7 @@ import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageCategory;
 
 /// A ledger row: a continuous period during which a session or cloud instance had one usage category and one owner.
 /// Writing a row replaces any row with the same `subject` and `from`. The periods of one subject are contiguous.
@@ -45,8 +46,11 @@ public record UsagePeriod(
 
     /// Returns a copy with a later end and a new total consumption. The period is never shortened.
     UsagePeriod extend(Instant later, ResourceConsumption consumption) {
-        Instant end = later.isAfter(until) ? later : until;
-        return new UsagePeriod(subject, from, end, use, owner, groups, app, place, launcher, consumption);
+        return between(from, later.isAfter(until) ? later : until, consumption);
+    }
+
+    UsagePeriod between(Instant start, Instant end, ResourceConsumption consumption) {
+        return new UsagePeriod(subject, start, end, use, owner, groups, app, place, launcher, consumption);
     }
 
     UsagePeriod withLauncher(String other) {

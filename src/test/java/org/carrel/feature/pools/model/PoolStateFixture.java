@@ -11,13 +11,14 @@ import java.util.Optional;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
-import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolRules.Binding;
 import org.carrel.feature.pools.model.PoolRules.Cost;
 import org.carrel.feature.pools.model.PoolRules.Pace;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.RentedMachine.Status;
+import org.carrel.feature.usage.api.MachineRun;
 
 /// Drives a pool manager's [PoolState] with a fake cloud provider and a clock that the test controls. The provider
 /// lists changes without delay.
@@ -55,7 +56,7 @@ final class PoolStateFixture {
     }
 
     /// Replaces the pool manager with a new one that knows only the given runs from the ledger.
-    void replaceManager(Collection<Run> month) {
+    void replaceManager(Collection<MachineRun> month) {
         state = PoolState.initial(state.rules, state.epoch() + 1, month);
     }
 

@@ -14,6 +14,8 @@ import java.util.Optional;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.Generation;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolEffect.GrantAccess;
 import org.carrel.feature.pools.model.PoolEffect.Launch;
@@ -24,6 +26,7 @@ import org.carrel.feature.pools.model.PoolRules.Binding;
 import org.carrel.feature.pools.model.PoolRules.Cost;
 import org.carrel.feature.pools.model.PoolRules.Pace;
 import org.carrel.feature.pools.model.RentedMachine.Status;
+import org.carrel.feature.usage.api.MachineRun;
 import org.junit.jupiter.api.Test;
 
 class PoolStateTest {
@@ -66,8 +69,8 @@ class PoolStateTest {
         SlotToken rests = new SlotToken("r", 2, generation(pool, 2));
         Instant morning = NOON.minus(Duration.ofHours(3));
         pool.replaceManager(List.of(
-                new PoolEffect.Run(over, morning, morning.plusSeconds(900)),
-                new PoolEffect.Run(rests, morning, morning.plusSeconds(900))));
+                new MachineRun(over, morning, morning.plusSeconds(900)),
+                new MachineRun(rests, morning, morning.plusSeconds(900))));
         pool.engine.put(rests, pool.machine(rests, Status.STOPPED, new RentedMachine.Notes(true, Optional.empty())));
         assertThat(tokens(pool.list())).containsExactly(new SlotToken("r", 1, third.next()));
         assertThat(pool.effectsOf(PoolEffect.Start.class)).containsExactly(new PoolEffect.Start(rests));
@@ -411,13 +414,13 @@ class PoolStateTest {
                 new PoolStateFixture(rules(8, 3, List.of(), new Cost(100_000, Optional.of(10_000_000L))));
         SlotToken old = new SlotToken("r", 7, new Generation(1, 1));
         pool.replaceManager(List.of(
-                new PoolEffect.Run(old, NOON.minus(Duration.ofHours(20)), NOON),
-                new PoolEffect.Run(old, NOON.minus(Duration.ofDays(40)), NOON.minus(Duration.ofDays(30)))));
+                new MachineRun(old, NOON.minus(Duration.ofHours(20)), NOON),
+                new MachineRun(old, NOON.minus(Duration.ofDays(40)), NOON.minus(Duration.ofDays(30)))));
         pool.list();
         assertThat(pool.state.spent(pool.now)).isEqualTo(2_000_000);
         assertThat(pool.effectsOf(Launch.class)).hasSize(3);
         pool.replaceManager(
-                List.of(new PoolEffect.Run(old, NOON.minus(Duration.ofHours(36)), NOON.plus(Duration.ofHours(62)))));
+                List.of(new MachineRun(old, NOON.minus(Duration.ofHours(36)), NOON.plus(Duration.ofHours(62)))));
         pool.list();
         assertThat(pool.effectsOf(Launch.class)).hasSize(2);
         assertThat(pool.state.plan().hindrance().orElseThrow())

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,8 @@ import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolEffect;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolRules.Binding;
-import org.carrel.feature.pools.model.Slot;
+import org.carrel.feature.usage.api.MachineObservation;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.support.Stores;
 import org.carrel.support.ec2.FakeEc2;
@@ -108,7 +108,7 @@ final class ManagedPoolFixture implements AutoCloseable {
                 rules.binding() == Binding.BY_CLAIM ? Optional.of(ec2.agentPort()) : Optional.empty(),
                 true,
                 Optional.of(ec2.endpoint().toString()));
-        ManagedPools pools = ManagedPools.withoutTicker(
+        ManagedPools pools = new ManagedPools(
                 List.of(new ManagedPools.PoolDefinition(rules, "rstudio", "t3.large", new Ec2Engine(rental, time))),
                 key,
                 poolOverrides,
@@ -236,24 +236,26 @@ final class ManagedPoolFixture implements AutoCloseable {
 
     /// Records the runs and waits that the pool reports to the ledger.
     static final class Ledger implements MachineRuns {
-        final Set<PoolEffect.Run> runs = new HashSet<>();
+        final Set<MachineRun> runs = new HashSet<>();
         final List<PoolEffect.RecordWait> waits = new CopyOnWriteArrayList<>();
 
         @Override
-        public synchronized void recordRun(PoolEffect.Run run, String type, long hourCost) {
+        public synchronized void recordRun(MachineRun run, String type, long hourCost) {
             runs.add(run);
         }
 
         @Override
-        public void recordSlots(String pool, Collection<Slot> slots, String type, long hourCost, Instant now) {}
+        public void recordSlots(
+                String pool, Map<Integer, MachineObservation> slots, String type, long hourCost, Instant now) {}
 
         @Override
-        public synchronized void recordWait(String pool, PoolEffect.RecordWait wait, String type) {
-            waits.add(wait);
+        public synchronized void recordWait(
+                String pool, UserId user, Instant since, Instant end, boolean given, String type) {
+            waits.add(new PoolEffect.RecordWait(user, since, end, given));
         }
 
         @Override
-        public synchronized List<PoolEffect.Run> endedThisMonth(String pool, Instant now) throws IOException {
+        public synchronized List<MachineRun> endedThisMonth(String pool, Instant now) throws IOException {
             return List.copyOf(runs);
         }
     }

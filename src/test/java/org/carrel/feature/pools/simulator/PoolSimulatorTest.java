@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
-import org.carrel.tools.simulator.Simulator;
+import org.carrel.base.simulation.SimulationFinding;
+import org.carrel.base.simulation.SimulationReport;
 import org.carrel.tools.simulator.SimulatorTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,13 +26,11 @@ class PoolSimulatorTest {
     /// have no compare-and-set and reads can be stale, so two managers can each read their own user's name.
     @Test
     void claiming_by_tags_can_assign_one_machine_to_two_users() {
-        Optional<Simulator.Finding> found = PoolSimulator.twoUsers(40, true);
-        System.out.println(found.map(Simulator.Finding::toString).orElse("nothing broken"));
+        Optional<SimulationFinding> found = twoUsers(40, true);
+        System.out.println(found.map(SimulationFinding::toString).orElse("nothing broken"));
         assertThat(found)
                 .hasValueSatisfying(finding -> assertThat(finding.violation()).startsWith("given: "));
-        assertThat(PoolSimulator.twoUsers(40, false))
-                .as("the same by the agents inside")
-                .isEmpty();
+        assertThat(twoUsers(40, false)).as("the same by the agents inside").isEmpty();
     }
 
     @Test
@@ -45,5 +44,10 @@ class PoolSimulatorTest {
         assertThat(expected.before())
                 .isEqualTo("60 kept warm because 60 users are expected for Statistics 1, starting in 59 s (60 ready)");
         assertThat(rows.get(1).warm()).as("three always free").isLessThan(0.2);
+    }
+
+    private static Optional<SimulationFinding> twoUsers(int seeds, boolean byTags) {
+        return SimulationReport.ofSeeds(1, seeds, seed -> SimulationReport.of(PoolScenario.ofTwoUsers(seed, byTags)))
+                .found();
     }
 }

@@ -10,20 +10,20 @@ import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.Generation;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.EngineGuarantees;
-import org.carrel.feature.pools.model.Generation;
 import org.carrel.feature.pools.model.Ownership;
-import org.carrel.feature.pools.model.PoolEffect.Run;
 import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolState;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.Slot;
-import org.carrel.feature.pools.model.SlotToken;
+import org.carrel.feature.usage.api.MachineRun;
 import org.carrel.feature.usage.api.ResourceConsumption;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageQuery.GroupBy;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
@@ -50,7 +50,8 @@ class MachinePeriodsTest {
     }
 
     private static FinishedRun ran(int from, int until) {
-        return new FinishedRun(new Run(TOKEN, NOON.plusSeconds(60L * from), NOON.plusSeconds(60L * until)), MODEL);
+        return new FinishedRun(
+                new MachineRun(TOKEN, NOON.plusSeconds(60L * from), NOON.plusSeconds(60L * until)), MODEL);
     }
 
     /// Two pool managers observed the same machine, one of them with a delay. Their observations extend beyond both
@@ -119,9 +120,9 @@ class MachinePeriodsTest {
     @Test
     void a_machine_that_a_new_manager_finds_idle_was_used_until_then() {
         Optional<UsagePeriod> first =
-                MachinePeriods.observe(Optional.empty(), idleSlot(), MODEL, user -> Set.of(), NOON);
+                MachinePeriods.observe(Optional.empty(), idleSlot().observation(), MODEL, user -> Set.of(), NOON);
         Optional<UsagePeriod> next =
-                MachinePeriods.observe(first, idleSlot(), MODEL, user -> Set.of(), NOON.plusSeconds(5));
+                MachinePeriods.observe(first, idleSlot().observation(), MODEL, user -> Set.of(), NOON.plusSeconds(5));
         assertThat(List.of(first.orElseThrow(), next.orElseThrow()))
                 .extracting(period -> period.use() + " " + period.from())
                 .containsExactly("USED " + NOON.minus(Duration.ofHours(2)), "IDLE " + NOON.plusSeconds(5));

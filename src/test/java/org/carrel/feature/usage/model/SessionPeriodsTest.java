@@ -30,7 +30,7 @@ import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.usage.api.UsageAggregator;
+import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageSums;
 import org.junit.jupiter.api.Test;
@@ -202,8 +202,7 @@ class SessionPeriodsTest {
         UsageAggregator parts = new UsageAggregator(
                 new UsageQuery(UsageQuery.GroupBy.ALL, hours, false, Optional.empty(), Optional.empty()));
         entered.values().forEach(parts::add);
-        UsageSums all =
-                parts.lines().stream().map(UsageAggregator.Line::sums).reduce(UsageSums.NOTHING, UsageSums::plus);
+        UsageSums all = parts.lines().stream().map(UsageLine::sums).reduce(UsageSums.NOTHING, UsageSums::plus);
         assertThat(all.time()).isEqualTo(Duration.ofSeconds(5000));
         assertThat(all.drawn().cpuMillis()).isEqualTo(1_234_000);
         assertThat(parts.lines()).hasSize(3);

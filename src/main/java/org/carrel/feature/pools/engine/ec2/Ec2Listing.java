@@ -16,14 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.RentedMachine.Status;
-import org.carrel.feature.pools.model.SlotToken;
-import org.carrel.feature.pools.service.Pools;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.ec2.model.Instance;
 import software.amazon.awssdk.services.ec2.model.InstanceStateName;
@@ -89,7 +89,7 @@ final class Ec2Listing {
         Optional<Instant> used = time(tags.get(USED_TAG));
         Optional<InetSocketAddress> web = socketAddress(instance, template.web());
         tags.keySet().removeIf(key -> key.startsWith(TAG_PREFIX));
-        Pools.Rented rented = new Pools.Rented(
+        MachineDetails rented = new MachineDetails(
                 instance.instanceId(),
                 instance.instanceTypeAsString(),
                 instance.launchTime(),

@@ -1,0 +1,26 @@
+package org.carrel.domain.session;
+
+import java.util.List;
+import java.util.Set;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
+
+/// The users who may read the log of a published app's session. The log can contain the app's secrets, so only
+/// administrators and the app's owners may read it, not the session's user.
+/// @param owners the app's owners, or an empty set if the app was deleted or is unknown
+public record LogReaders(Set<UserId> owners) {
+    public LogReaders {
+        owners = Set.copyOf(owners);
+    }
+
+    public static final LogReaders NO_OWNERS = new LogReaders(Set.of());
+
+    public boolean include(Principal principal) {
+        return principal.isAdmin() || owners.contains(principal.user());
+    }
+
+    /// Returns the owners' names in alphabetical order.
+    public List<String> names() {
+        return owners.stream().map(UserId::value).sorted().toList();
+    }
+}

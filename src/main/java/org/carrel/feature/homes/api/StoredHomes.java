@@ -1,0 +1,21 @@
+package org.carrel.feature.homes.api;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.carrel.config.Settings;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
+
+/// The records of homes in a state directory that no server is using.
+public interface StoredHomes {
+    /// Returns the files in which the locations of homes are recorded.
+    List<Path> locationFiles(Path stateDirectory);
+
+    /// Reads the locations of homes, whichever version wrote them.
+    HomeLocations storedLocations(Settings settings) throws IOException;
+
+    /// Records that the homes of other nodes are on this disk now. Their locations change when Carrel next starts.
+    void takeOver(Settings settings, Set<NodeName> others) throws IOException;
+}
