@@ -3,7 +3,6 @@ package org.carrel.support;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,14 +25,5 @@ public final class JavaSources {
     public static String read(String simpleName) throws IOException {
         for (Path file : below(MAIN)) if (file.endsWith(simpleName + ".java")) return Files.readString(file);
         throw new AssertionError("there is no class " + simpleName);
-    }
-
-    /// Returns the files that read settings, in the core and in the features.
-    public static List<Path> settingsReaders() throws IOException {
-        List<Path> readers = new ArrayList<>();
-        for (Path file : below(MAIN))
-            if (file.getParent().endsWith("config") || Files.readString(file).contains("SectionReader"))
-                readers.add(file);
-        return readers;
     }
 }

@@ -3,13 +3,12 @@ package org.carrel.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.carrel.support.JavaSources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,12 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// messages. Pages look up server messages by their English text (`sentences.js`), so a new or reworded message would
 /// otherwise stay in English unnoticed.
 class ServerSentencesTest {
-    private static final Path SOURCES = Path.of("src/main/java/org/carrel");
+
     private static final String TEXT = "\"((?:\\\\.|[^\"\\\\\\n])*)\"";
     private static final Pattern LITERAL = Pattern.compile(TEXT);
     /// Matches text that pages do not display: comments, log messages, programming errors and API errors.
     private static final Pattern UNSHOWN = Pattern.compile("(?m)^\\s*//.*|(?:(?:log|LOG)\\.\\w+|require|throw new \\w+"
-            + "|Problems\\s*\\.\\w+)\\((?:[^;\"]++|" + TEXT + ")*+;");
+            + "|ProblemResponses\\s*\\.\\w+)\\((?:[^;\"]++|" + TEXT + ")*+;");
     /// Matches a notice's kind and the fallback heading for pages that have no heading for that kind.
     private static final Pattern HEADING = Pattern.compile("\"([a-z-]+)\",\\s+\"[A-Z][^\".]+\",");
     /// The string literals that are never shown to users.
@@ -43,37 +42,36 @@ class ServerSentencesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "agent/AttachedSessions",
-                "agent/SessionSharing",
-                "auth/file/PasswordHash",
-                "domain/app/Choices",
-                "domain/idle/IdleDecision",
-                "domain/node/SeatTransitions",
-                "domain/node/SessionTransitions",
-                "domain/placement/Eligibility",
-                "domain/placement/PlacementChange",
-                "domain/placement/PlacementStage",
-                "domain/pool/ScaleOut",
-                "domain/quota/Limit",
-                "domain/quota/QuotaExceeded",
-                "domain/session/End",
-                "domain/sharing/Sharing",
-                "home/ClusterReplicas",
-                "page/InvitationPages",
-                "page/JoinPages",
-                "page/MachinePages",
-                "page/OriginHandoverPages",
-                "page/PageResponses",
-                "page/SessionUnavailablePages",
-                "page/StartPages",
-                "placement/AccountStarts",
-                "placement/Placement",
-                "placement/Placements",
-                "placement/QuotaClient"
+                "AttachedSessionRules",
+                "SessionSharing",
+                "PasswordHash",
+                "Choices",
+                "IdleDecision",
+                "SeatTransitions",
+                "SessionTransitions",
+                "Eligibility",
+                "PlacementChange",
+                "PlacementStage",
+                "ScaleOut",
+                "Limit",
+                "QuotaExceeded",
+                "End",
+                "Sharing",
+                "ClusterReplicas",
+                "InvitationPages",
+                "JoinPages",
+                "MachinePages",
+                "OriginHandoverPages",
+                "PageResponses",
+                "SessionUnavailablePages",
+                "StartPages",
+                "AccountStarts",
+                "Placement",
+                "Placements",
+                "QuotaClient"
             })
     void every_user_facing_server_message_has_a_translation(String name) throws IOException {
-        String source = UNSHOWN.matcher(Files.readString(SOURCES.resolve(name + ".java")))
-                .replaceAll("");
+        String source = UNSHOWN.matcher(JavaSources.read(name)).replaceAll("");
         for (MatchResult heading : HEADING.matcher(source).results().toList())
             assertThat(messages).containsKey("notice." + heading.group(1));
         List<String> unknown = LITERAL.matcher(HEADING.matcher(source).replaceAll(""))

@@ -84,7 +84,7 @@ public final class UsageFeature implements Feature, StoredLedger {
                 extensions.provide(UsageReports.class, reports);
                 extensions.provide(UsedTime.class, ledger.usedTime(all));
                 extensions.provide(MachineRuns.class, ledger.machineRuns(all));
-                extensions.provide(QuotaUsage.class, reports);
+                extensions.provide(QuotaUsage.class, reports::timeByUser);
                 running.web().addPages(pages(running.web().responses));
                 running.web()
                         .addRoutes(new UsageResources(new UsageService(reports, node.time, ZoneId.systemDefault()))

@@ -222,7 +222,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(new RevokedNodeResources(revokedNodes, audited::add).routes());
         routes.addAll(new MachineAccountResources(agent, this::at).routes());
         routes.addAll(new MetadataResources(agent, this::at, audited::add).routes());
-        routes.addAll(new QuotaResources(agent, agent, usage, grants, people, audited::add).routes());
+        routes.addAll(new QuotaResources(agent, agent, usage::timeByUser, grants, people, audited::add).routes());
         routes.addAll(new HomeResources(Optional.of(homes), replicas, this::at, agent, people, audited::add).routes());
         routes.addAll(new MachineResources(pools, agent, audited::add, eventStreams).routes());
         routes.addAll(new PoolResources(pools, audited::add).routes());

@@ -15,7 +15,8 @@ import org.carrel.session.QuotaUsage;
 
 /// Creates usage reports for the whole cluster.
 
-public interface UsageReports extends QuotaUsage {
+@FunctionalInterface
+public interface UsageReports {
     /// Creates a report, and blocks for at most a few seconds.
     /// @throws IOException if no usage data is available; the message says what to do
     Report report(UsageQuery usageQuery) throws IOException, InterruptedException;
@@ -28,13 +29,13 @@ public interface UsageReports extends QuotaUsage {
         }
     }
 
-    @Override
-    default Totals timeByUser(Instant from, Instant until, Optional<Owner> user, Optional<AppId> app)
+    /// Adds up the session time of each user, as the quota report needs it.
+    default QuotaUsage.Totals timeByUser(Instant from, Instant until, Optional<Owner> user, Optional<AppId> app)
             throws IOException, InterruptedException {
         Report report = report(new UsageQuery(UsageQuery.GroupBy.USER, List.of(from, until), false, user, app));
         Map<String, Duration> byUser = new HashMap<>();
         for (UsageLine line : report.lines())
             byUser.merge(line.name(), line.sums().assignedTime(), Duration::plus);
-        return new Totals(byUser, report.unreachable());
+        return new QuotaUsage.Totals(byUser, report.unreachable());
     }
 }

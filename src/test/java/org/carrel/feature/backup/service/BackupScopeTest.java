@@ -126,8 +126,9 @@ class BackupScopeTest {
     /// A directory that is not a `StateDirectory` cannot be created after root privileges have been dropped.
     @Test
     void the_server_resolves_no_state_subdirectory_directly() throws IOException {
-        assertThat(sourcesMatching("server", "stateDirectory\\(\\)\\s*\\.resolve\\("))
-                .isEmpty();
+        for (String folder : List.of("server", "feature"))
+            assertThat(sourcesMatching(folder, "stateDirectory\\(\\)\\s*\\.resolve\\("))
+                    .isEmpty();
     }
 
     private static List<String> sourcesMatching(String folder, String regex) throws IOException {
