@@ -17,133 +17,58 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Enforces the architecture rules on the compiled classes, so that the code stays consistent with the diagram in
 /// ARCHITECTURE.md.
 class ArchitectureTest {
-    /// Maps each top-level package to the other top-level packages that it may use.
-    private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = Map.ofEntries(
-            Map.entry("domain", Set.of()),
-            Map.entry("file", Set.of()),
-            Map.entry("age", Set.of()),
-            Map.entry("simulate", Set.of("domain")),
-            Map.entry("api", Set.of("domain")),
-            Map.entry("http", Set.of("domain")),
-            Map.entry("outbound", Set.of("file", "api")),
-            Map.entry("port", Set.of("domain", "api", "http")),
-            Map.entry("store", Set.of("file", "domain", "api", "port")),
-            Map.entry(
-                    "legacy",
-                    Set.of(
-                            "file", "domain", "api", "port", "store", "trust", "auth", "home", "notice", "course",
-                            "publish", "pool")),
-            Map.entry("trust", Set.of("store", "file", "domain")),
-            Map.entry("door", Set.of("file", "domain", "api", "http", "port", "trust")),
-            Map.entry("remote", Set.of("store", "legacy", "domain", "api", "http", "port", "trust", "door")),
-            Map.entry("launch", Set.of("file", "domain", "api", "http", "port")),
-            Map.entry("kind", Set.of("domain", "api", "http", "port", "launch")),
-            Map.entry("auth", Set.of("outbound", "store", "file", "domain", "api", "http", "port", "config")),
-            Map.entry("telemetry", Set.of("domain", "api", "http", "port")),
-            Map.entry("ledger", Set.of("file", "domain", "api", "http", "port")),
-            Map.entry("config", Set.of("bundle", "file", "age", "domain", "trust", "api", "http", "port")),
-            Map.entry("cluster", Set.of("file", "domain", "api", "http", "port", "config")),
-            Map.entry(
-                    "agent", Set.of("file", "domain", "api", "http", "port", "launch", "kind", "telemetry", "config")),
-            Map.entry(
-                    "gateway", Set.of("domain", "api", "http", "port", "trust", "door", "auth", "telemetry", "config")),
-            Map.entry("front", Set.of("domain", "port", "trust", "door")),
-            Map.entry(
-                    "rest", Set.of("store", "domain", "api", "http", "port", "auth", "course", "telemetry", "config")),
-            Map.entry(
-                    "page",
-                    Set.of("store", "file", "domain", "api", "http", "port", "auth", "telemetry", "config", "rest")),
-            Map.entry("compat", Set.of("domain", "api", "http", "port")),
-            Map.entry("placement", Set.of("store", "domain", "http", "port")),
-            Map.entry("home", Set.of("store", "file", "domain", "http", "port")),
-            Map.entry("pool", Set.of("store", "file", "domain", "port", "launch")),
-            Map.entry("notify", Set.of("outbound", "config", "domain", "api", "port")),
-            Map.entry("notice", Set.of("store", "file", "domain", "api", "port")),
-            Map.entry("course", Set.of("store", "file", "domain", "api", "port")),
-            Map.entry(
-                    "publish", Set.of("bundle", "store", "file", "domain", "api", "http", "port", "launch", "config")),
-            Map.entry("mail", Set.of("outbound", "api", "file", "domain", "config")),
-            Map.entry("backup", Set.of("file", "domain", "age", "api", "port")),
-            Map.entry("bundle", Set.of("api")),
-            Map.entry("cli", Set.of("bundle", "outbound", "file", "api", "age", "backup")),
-            Map.entry("hello", Set.of()),
-            Map.entry(
-                    "server",
-                    Set.of(
-                            "store",
-                            "legacy",
-                            "domain",
-                            "file",
-                            "age",
-                            "backup",
-                            "api",
-                            "http",
-                            "port",
-                            "trust",
-                            "door",
-                            "remote",
-                            "launch",
-                            "kind",
-                            "auth",
-                            "telemetry",
-                            "config",
-                            "ledger",
-                            "notice",
-                            "course",
-                            "publish",
-                            "notify",
-                            "mail",
-                            "cluster",
-                            "agent",
-                            "placement",
-                            "home",
-                            "pool",
-                            "gateway",
-                            "front",
-                            "rest",
-                            "page",
-                            "compat")),
-            Map.entry(
-                    "command",
-                    Set.of(
-                            "store",
-                            "legacy",
-                            "domain",
-                            "file",
-                            "age",
-                            "backup",
-                            "api",
-                            "http",
-                            "port",
-                            "trust",
-                            "door",
-                            "launch",
-                            "kind",
-                            "auth",
-                            "telemetry",
-                            "config",
-                            "cluster",
-                            "agent",
-                            "pool",
-                            "gateway",
-                            "simulate",
-                            "cli",
-                            "server")),
-            Map.entry("main", Set.of("cli", "command", "server")));
+    /// Lists each component of the core, and the components that it may use. A component includes those of its
+    /// subpackages that are not listed themselves. `server` connects the components, and may use all of them.
+    private static final Map<String, List<String>> CORE = """
+        domain:
+        base: domain
+        auth/identity: domain base
+        config/catalog: domain
+        web/api: domain base
+        cluster/view: domain base
+        session: domain base auth/identity web/api cluster/view
+        cluster: SHARED
+        cluster/store: domain base
+        cluster/trust: domain base cluster/store
+        config: SHARED cluster/trust
+        auth: SHARED cluster/store config
+        cluster/membership: SHARED config
+        cluster/transport: SHARED cluster/trust
+        cluster/legacy: SHARED cluster/store cluster/trust auth
+        cluster/rpc: SHARED cluster/store cluster/trust cluster/transport cluster/legacy
+        launch: SHARED
+        launch/process: SHARED launch
+        launch/docker: SHARED launch
+        session/kind: SHARED launch
+        session/agent: SHARED config launch session/kind
+        session/history: SHARED
+        session/placement: SHARED cluster/store
+        gateway: SHARED auth cluster/trust cluster/transport
+        web/rest: SHARED auth cluster/store
+        web/page: SHARED auth cluster/store web/rest
+        cli: domain base web/api
+        cli/conversion: domain base auth cli
+        """.replace(
+                    "SHARED", "domain base auth/identity config/catalog web/api cluster/view session cluster")
+            .lines()
+            .map(line -> List.of(line.split(":? |:")))
+            .collect(Collectors.toMap(List::getFirst, Function.identity()));
 
-    /// The packages whose subpackages are plug-ins: launchers and compatibility APIs. Plug-ins must not import each
-    /// other, so that each can be removed separately.
-    private static final List<String> PLUG_IN_PACKAGES = List.of("launch", "compat");
-
-    private static final Pattern CARREL_PACKAGE = Pattern.compile("org/carrel/([a-z]+)/(?:([a-z0-9]+)/)?");
+    private static final String ROOT = "org/carrel/";
+    private static final Pattern FEATURE = Pattern.compile("feature/([a-z]+)/");
+    private static final Pattern COMPATIBILITY_API = Pattern.compile("feature/compat/([a-z]+)/");
+    private static final Pattern CARREL_PACKAGE = Pattern.compile("org/carrel/([a-z]+)/");
 
     /// The name prefixes of the classes that the domain package must not use.
     private static final List<String> FORBIDDEN_IN_DOMAIN = List.of(
@@ -168,34 +93,55 @@ class ArchitectureTest {
             "java/lang/Math.random");
 
     @Test
-    void every_package_uses_only_its_allowed_dependencies() throws IOException {
-        List<String> violations = new ArrayList<>();
-        for (ClassModel model : classes()) {
-            String packageName = topLevelPackageOf(model.thisClass().asInternalName());
-            for (String used : usedTopLevelPackages(model))
-                if (!used.equals(packageName)
-                        && !ALLOWED_DEPENDENCIES
-                                .getOrDefault(packageName, Set.of())
-                                .contains(used))
-                    violations.add(model.thisClass().asInternalName() + " uses " + used);
-        }
-        assertThat(violations).isEmpty();
+    void the_top_level_packages_are_those_of_the_architecture_page() throws IOException {
+        assertThat(classes().stream()
+                        .map(model -> topLevelPackageOf(model.thisClass().asInternalName()))
+                        .distinct())
+                .containsExactlyInAnyOrder(
+                        "auth base cli cluster config domain feature gateway launch main server session tools web"
+                                .split(" "));
     }
 
     @Test
-    void every_package_is_listed_in_the_dependency_table() throws IOException {
-        Set<String> packages = new TreeSet<>();
-        for (ClassModel model : classes())
-            packages.add(topLevelPackageOf(model.thisClass().asInternalName()));
-        assertThat(ALLOWED_DEPENDENCIES.keySet()).containsAll(packages);
+    void each_core_component_uses_only_its_allowed_dependencies() throws IOException {
+        assertNoDependency((from, to) -> !from.matches("(server|feature|tools|main)/.*")
+                && !CORE.getOrDefault(componentOf(from), List.of()).contains(componentOf(to)));
     }
 
     @Test
-    void the_domain_uses_no_clocks_threads_files_or_sockets() throws IOException {
+    void only_the_list_of_features_imports_a_feature() throws IOException {
+        assertNoDependency((from, to) ->
+                to.startsWith("feature/") && !from.startsWith("feature/") && !from.equals("main/Features"));
+    }
+
+    @Test
+    void features_meet_only_through_their_api_packages() throws IOException {
+        assertNoDependency((from, to) -> areSiblings(FEATURE, from, to) && !to.matches("feature/[a-z]+/api/.*"));
+    }
+
+    @Test
+    void compatibility_apis_do_not_depend_on_each_other() throws IOException {
+        assertNoDependency((from, to) -> areSiblings(COMPATIBILITY_API, from, to));
+    }
+
+    @Test
+    void only_the_entry_point_imports_tools() throws IOException {
+        assertNoDependency((from, to) -> to.matches("(tools|main)/.*") && !from.matches("(tools|main)/.*"));
+    }
+
+    @Test
+    void simulators_use_only_pure_code() throws IOException {
+        assertNoDependency((from, to) -> from.contains("/simulator/")
+                && !from.contains("Command")
+                && !to.matches("(domain|base/simulation|.*/(model|api|simulator))/.*"));
+    }
+
+    @Test
+    void the_domain_and_the_models_of_features_use_no_clocks_threads_files_or_sockets() throws IOException {
         List<String> found = new ArrayList<>();
         for (ClassModel model : classes()) {
             String name = model.thisClass().asInternalName();
-            if (!topLevelPackageOf(name).equals("domain")) continue;
+            if (!topLevelPackageOf(name).equals("domain") && !name.contains("/model/")) continue;
             for (String used : usedTypes(model))
                 for (String forbidden : FORBIDDEN_IN_DOMAIN)
                     if (used.startsWith(forbidden)) found.add(name + " uses " + used);
@@ -211,21 +157,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void plug_ins_do_not_depend_on_each_other() throws IOException {
-        List<String> found = new ArrayList<>();
-        for (ClassModel model : classes()) {
-            String name = model.thisClass().asInternalName();
-            Matcher own = CARREL_PACKAGE.matcher(name);
-            if (!own.find() || own.group(2) == null || !PLUG_IN_PACKAGES.contains(own.group(1))) continue;
-            for (String used : usedTypes(model)) {
-                Matcher other = CARREL_PACKAGE.matcher(used);
-                if (other.find()
-                        && own.group(1).equals(other.group(1))
-                        && other.group(2) != null
-                        && !own.group(2).equals(other.group(2))) found.add(name + " uses " + used);
-            }
-        }
-        assertThat(found).isEmpty();
+    void models_use_only_pure_code() throws IOException {
+        assertNoDependency(
+                (from, to) -> from.contains("/model/") && !to.matches("(domain|feature/[a-z]+/(model|api))/.*"));
     }
 
     @Test
@@ -311,13 +245,26 @@ class ArchitectureTest {
         return matcher.find() ? matcher.group(1) : "";
     }
 
-    private static Set<String> usedTopLevelPackages(ClassModel model) {
-        Set<String> packages = new TreeSet<>();
-        for (String used : usedTypes(model)) {
-            String packageName = topLevelPackageOf(used);
-            if (!packageName.isEmpty()) packages.add(packageName);
+    /// @param isForbidden receives two class names, such as `session/agent/Agent` and `launch/Launcher`
+    private static void assertNoDependency(BiPredicate<String, String> isForbidden) throws IOException {
+        List<String> found = new ArrayList<>();
+        for (ClassModel model : classes()) {
+            String from = model.thisClass().asInternalName().substring(ROOT.length());
+            for (String to : usedTypes(model))
+                if (to.startsWith(ROOT) && isForbidden.test(from, to.substring(ROOT.length())))
+                    found.add(from + " uses " + to);
         }
-        return packages;
+        assertThat(found).isEmpty();
+    }
+
+    private static String componentOf(String name) {
+        return CORE.containsKey(name) || !name.contains("/") ? name : componentOf(packageOf(name));
+    }
+
+    private static boolean areSiblings(Pattern folder, String first, String second) {
+        Matcher one = folder.matcher(first);
+        Matcher other = folder.matcher(second);
+        return one.lookingAt() && other.lookingAt() && !one.group(1).equals(other.group(1));
     }
 
     /// Returns every class named in the constant pool, including those in descriptors and signatures.

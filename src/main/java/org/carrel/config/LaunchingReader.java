@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.app.Launching;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
@@ -32,7 +32,7 @@ final class LaunchingReader {
     /// @param launching the launch settings read so far
     /// @param command the app's command
     Launching read(Launching launching, List<String> command, Map<String, String> environment) {
-        Optional<Warm> warm = section.section("warm").flatMap(this::warm);
+        Optional<WarmSessionRules> warm = section.section("warm").flatMap(this::warm);
         if (section.has("warm")) checkSupported("warm", "need a known user and cannot start in advance");
         int seats = section.number("seats", 1, Launching.MAX_SEATS, 1);
         if (seats > 1) {
@@ -50,13 +50,14 @@ final class LaunchingReader {
     }
 
     /// Reads the `warm` section. An invalid value is reported and replaced by its default.
-    private Optional<Warm> warm(SectionReader warm) {
-        int max = warm.number("max", 1, Warm.MAX_SESSIONS, Warm.MAX_SESSIONS);
-        int minFree = warm.number("min-free", 0, Warm.MAX_SESSIONS, 1);
-        Duration ttl = warm.duration("ttl", Warm.MIN_TTL, Warm.MAX_TTL, Warm.DEFAULT_TTL);
+    private Optional<WarmSessionRules> warm(SectionReader warm) {
+        int max = warm.number("max", 1, WarmSessionRules.MAX_SESSIONS, WarmSessionRules.MAX_SESSIONS);
+        int minFree = warm.number("min-free", 0, WarmSessionRules.MAX_SESSIONS, 1);
+        Duration ttl =
+                warm.duration("ttl", WarmSessionRules.MIN_TTL, WarmSessionRules.MAX_TTL, WarmSessionRules.DEFAULT_TTL);
         List<ExpectedUsers> calendar = CalendarReader.read(warm);
         warm.rejectUnknownKeys();
-        if (minFree <= max) return Optional.of(new Warm(minFree, max, ttl, calendar));
+        if (minFree <= max) return Optional.of(new WarmSessionRules(minFree, max, ttl, calendar));
         warm.error("min-free", "must be at most `max` (" + max + "), not \"" + minFree + "\"");
         return Optional.empty();
     }

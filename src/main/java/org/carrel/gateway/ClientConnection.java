@@ -317,11 +317,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         else early.release();
     }
 
-    /// Transfers the connection to the peer server or a front. It still counts toward the gateway's connection
-    /// limit.
-    /// @param initializer adds the handlers that receive further input
-    /// @param head the upgrade response to send to the client
-    void transferTo(Consumer<Channel> initializer, String head) {
+    @Override
+    public void transferTo(Consumer<Channel> initializer, String head) {
         worker.clients.remove(this);
         channel.closeFuture().addListener(_ -> {
             loop.parts.leave(identity.peer);

@@ -87,7 +87,7 @@ final class GatewayWorker {
             case RoutingDecision.Page page -> PageExchange.start(client, request, page);
             case RoutingDecision.Reply(var answer) -> ResponseEncoder.reply(client, request, answer);
             case RoutingDecision.Upgrade(var taker, var head) -> {
-                if (!(client instanceof ClientConnection connection))
+                if (!(client instanceof SwitchingClient connection))
                     throw new IllegalStateException("an HTTP/2 stream cannot request a protocol upgrade");
                 connection.transferTo(taker, head);
             }

@@ -1,6 +1,7 @@
 package org.carrel.gateway;
 
 import io.netty.channel.Channel;
+import java.util.function.Consumer;
 
 /// A client whose request has exclusive use of its connection, so that the connection can switch to another protocol.
 interface SwitchingClient extends GatewayClient {
@@ -15,4 +16,10 @@ interface SwitchingClient extends GatewayClient {
     /// the response in transit.
     /// @param clean whether no more input is expected; otherwise input is drained for 2 seconds
     void closeAfterFlush(boolean clean);
+
+    /// Transfers the connection to the peer server or a front. It still counts toward the gateway's connection
+    /// limit.
+    /// @param initializer adds the handlers that receive further input
+    /// @param head the upgrade response to send to the client
+    void transferTo(Consumer<Channel> initializer, String head);
 }

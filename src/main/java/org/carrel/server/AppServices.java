@@ -13,6 +13,7 @@ import org.carrel.domain.route.Addresses;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.docker.DockerLauncher;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.session.agent.DownloadingAppCatalog;
 
 /// Opens the launchers and the catalog of apps.

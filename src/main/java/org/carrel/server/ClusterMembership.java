@@ -24,6 +24,7 @@ import org.carrel.config.Settings;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.server.metrics.Metrics;
 
 /// Maintains this node's cluster membership. This feature is opened last and closed first, and no other component waits

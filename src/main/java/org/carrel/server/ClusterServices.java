@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Closer;
-import org.carrel.cluster.Invites;
+import org.carrel.cluster.JoinTokens;
 import org.carrel.cluster.NodeRevocationService;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.PeerUrl;
@@ -63,6 +63,8 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.restart.SocketDescriptors;
+import org.carrel.server.host.Privileges;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.server.metrics.Metrics;
 import org.carrel.session.Sessions;
 import org.carrel.session.access.Admission;
@@ -126,7 +128,7 @@ public final class ClusterServices implements AutoCloseable {
     /// read the key.
     /// @return empty if this is a standalone node
     /// @throws IOException if the key is unusable or unsafe to use; the message says what to do
-    static Optional<ClusterKey> loadKey(Settings settings) throws IOException {
+    public static Optional<ClusterKey> loadKey(Settings settings) throws IOException {
         if (!Files.exists(settings.cluster().key())) return Optional.empty();
         if (!Privileges.isRoot())
             throw new IOException("a cluster node must be started as root, because only root"
@@ -138,7 +140,7 @@ public final class ClusterServices implements AutoCloseable {
     }
 
     /// @param listening the socket of the peer port, if it is already open
-    static ClusterServices open(
+    public static ClusterServices open(
             NodeContext node, SessionServices local, NodeProtocol protocol, Optional<ListeningSocket> listening)
             throws IOException {
         if (node.clusterKey.isEmpty()) return new ClusterServices(node, local, protocol);
@@ -296,21 +298,22 @@ public final class ClusterServices implements AutoCloseable {
     }
 
     /// Creates a join token for a new node. This requires the cluster's private key.
-    Invites.Invited invite(Duration lifetime, Set<String> roleNames) {
+    JoinTokens.Invited invite(Duration lifetime, Set<String> roleNames) {
         if (peering.isEmpty())
-            return new Invites.Invited.Impossible(
+            return new JoinTokens.Invited.Impossible(
                     "this node is not part of a cluster; create a cluster with `carrel init`");
         Optional<JoinServer> joins = peering.get().joins();
         if (joins.isEmpty())
-            return new Invites.Invited.Impossible("this node does not have the cluster's private key, because it"
+            return new JoinTokens.Invited.Impossible("this node does not have the cluster's private key, because it"
                     + " joined with a token; run the command on a node that has the key");
         Set<Role> roles = roleNames.stream()
                 .flatMap(roleName -> Role.of(roleName).stream())
                 .collect(Collectors.toSet());
         return joins.get()
                 .invite(lifetime, roles)
-                .<Invites.Invited>map(token -> new Invites.Invited.Token(token.text(), token.id(), token.expires()))
-                .orElseGet(Invites.Invited.TooManyTokens::new);
+                .<JoinTokens.Invited>map(
+                        token -> new JoinTokens.Invited.Token(token.text(), token.id(), token.expires()))
+                .orElseGet(JoinTokens.Invited.TooManyTokens::new);
     }
 
     /// Returns the service that revokes and readmits nodes.
@@ -396,7 +399,7 @@ public final class ClusterServices implements AutoCloseable {
                 address(settings), SocketDescriptors.duplicate(listener.get()).getFirst()));
     }
 
-    int sessionStreams() {
+    public int sessionStreams() {
         return transport.map(it -> it.peerServer().sessionStreams()).orElse(0);
     }
 

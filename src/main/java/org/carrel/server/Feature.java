@@ -8,6 +8,7 @@ import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.config.catalog.FrameworkLauncher;
+import org.carrel.server.host.ServiceAccount;
 
 /// An optional part of Carrel, such as courses or pools. Each feature is one folder in `org.carrel.feature` and one
 /// line in `main.Features`. The core never imports a feature.

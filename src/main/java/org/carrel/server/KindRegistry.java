@@ -46,11 +46,11 @@ public final class KindRegistry {
 
     /// Reads the root-owned files that the drivers need. This method must be called before root privileges are
     /// dropped.
-    void readAsRoot(Collection<App> apps) {
+    public void readAsRoot(Collection<App> apps) {
         for (App app : apps) app.attachment().ifPresent(attachment -> keys.preload(attachment.key()));
     }
 
-    List<KindDriver> kinds() {
+    public List<KindDriver> kinds() {
         return List.copyOf(kinds.values());
     }
 

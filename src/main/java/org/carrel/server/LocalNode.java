@@ -122,7 +122,7 @@ final class LocalNode implements Node {
     @Override
     public String account(UserId user) throws IOException, InterruptedException {
         // Do not open a PAM session for a remote query.
-        Directories plain = Launchers.directories(node.settings).withPamService(Optional.empty());
+        Directories plain = PrivilegedStartup.directories(node.settings).withPamService(Optional.empty());
         FutureTask<String> lookup = new FutureTask<>(() -> ProcessLauncher.describeAccount(plain, user));
         // Use a platform thread, because the C library may query a directory server and would pin a virtual thread's
         // carrier.

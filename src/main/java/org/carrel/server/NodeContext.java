@@ -11,6 +11,7 @@ import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.session.agent.SteadyClock;
 
 /// The parts of the core that open first: storage, users and apps. A [Feature] receives them when it opens.
@@ -35,7 +36,7 @@ public final class NodeContext {
             Settings settings,
             Configuration configuration,
             KindRegistry kinds,
-            Launchers launchers,
+            PrivilegedStartup launchers,
             Optional<ClusterKey> clusterKey,
             Closer closer)
             throws IOException {

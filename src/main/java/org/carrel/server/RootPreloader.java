@@ -5,6 +5,8 @@ import java.util.Optional;
 import org.carrel.base.BackgroundTask;
 import org.carrel.gateway.Gateway;
 import org.carrel.launch.process.StarterProcess;
+import org.carrel.server.host.NativeLibraries;
+import org.carrel.server.host.Privileges;
 import org.slf4j.LoggerFactory;
 
 /// Starts the work that every start as root needs, regardless of the settings: launching the privileged starter, and
@@ -39,7 +41,7 @@ public final class RootPreloader {
     }
 
     /// Waits for preloading to finish, after which root privileges may be dropped.
-    void await() throws IOException, InterruptedException {
+    public void await() throws IOException, InterruptedException {
         preloaded.result();
     }
 }

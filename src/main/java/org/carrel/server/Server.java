@@ -56,7 +56,7 @@ public final class Server implements AutoCloseable {
             Settings settings,
             Configuration configuration,
             KindRegistry kinds,
-            Launchers launchers,
+            PrivilegedStartup launchers,
             Optional<ClusterKey> clusterKey,
             List<ListeningSocket> listening)
             throws IOException {
@@ -165,7 +165,7 @@ public final class Server implements AutoCloseable {
 
     /// Waits until there are no connections through this node's fronts, and none from other nodes' fronts to this
     /// node's workloads.
-    void awaitIdleFronts(Duration timeout) throws InterruptedException {
+    public void awaitIdleFronts(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         List<OpenConnections> fronts = node.extensions.all(OpenConnections.class);
         while (fronts.stream().mapToLong(OpenConnections::count).sum() + cluster.connectionLimiters.connections() > 0
@@ -174,7 +174,7 @@ public final class Server implements AutoCloseable {
 
     /// Starts serving users. It first waits for the other nodes' state, so that their sessions are not reported as
     /// nonexistent.
-    void accept() throws InterruptedException {
+    public void accept() throws InterruptedException {
         long startedAt = System.nanoTime();
         node.legacy.retireFiles(node.store);
         cluster.awaitInitialSync(PEER_WAIT_TIMEOUT);
@@ -187,18 +187,18 @@ public final class Server implements AutoCloseable {
     }
 
     /// Returns a duplicate of the peer port's listening socket, if there is one. The caller owns it.
-    List<ListeningSocket> peerListeners() throws IOException {
+    public List<ListeningSocket> peerListeners() throws IOException {
         return cluster.listening();
     }
 
     /// Returns the number of connections from other nodes to local sessions.
-    int sessionStreams() {
+    public int sessionStreams() {
         return cluster.sessionStreams();
     }
 
     /// Releases the exclusive resources for the new process in a hot restart. Only the gateway and the components
     /// that open session connections need stay open.
-    void closeForHandoff() {
+    public void closeForHandoff() {
         closer.release(gateway);
         membership.filter(closer::release).ifPresent(ClusterMembership::abandon);
         cluster.leave();
@@ -206,7 +206,7 @@ public final class Server implements AutoCloseable {
     }
 
     /// Closes the components that `closeForHandoff` left open, without a grace period.
-    void closeAfterHandoff() {
+    public void closeAfterHandoff() {
         gateway.close(Duration.ZERO);
         cluster.closeTransport();
     }
@@ -217,7 +217,7 @@ public final class Server implements AutoCloseable {
     }
 
     /// Returns the URL at which users reach the portal, which may belong to a proxy.
-    String publicAddress() {
+    public String publicAddress() {
         return settings.portal(port()) + "/";
     }
 

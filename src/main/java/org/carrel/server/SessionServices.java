@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import org.carrel.base.Closer;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.server.metrics.Metrics;
 import org.carrel.server.metrics.SessionMetricsRecorder;
 import org.carrel.session.Homes;

@@ -18,6 +18,7 @@ import org.carrel.gateway.GatewayLimits;
 import org.carrel.gateway.GatewaySettings;
 import org.carrel.gateway.tls.ListenerCertificate;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.session.agent.AgentSettings;
 import org.carrel.session.agent.SessionLogArchive;
 

@@ -39,6 +39,11 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.UserId;
 import org.carrel.server.health.UsersFileMismatchAlerts;
+import org.carrel.server.host.StateDirectory;
+import org.carrel.server.users.ProviderLookupAssignment;
+import org.carrel.server.users.RemoteUsersFiles;
+import org.carrel.server.users.SessionTokenRefresher;
+import org.carrel.server.users.TokenProviders;
 
 /// Opens the users file, the user registry, the identity providers and authentication.
 public final class UserServices {

@@ -26,7 +26,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.server.StateDirectory;
+import org.carrel.server.host.StateDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -37,7 +37,7 @@ import org.carrel.domain.app.Service;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.app.StartMode;
 import org.carrel.domain.app.Visitors;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.AddressRange;
@@ -482,7 +482,7 @@ class SettingsTest {
                                                         .withLaunching(Launching.ORDINARY
                                                                 .withStartMode(StartMode.FORK)
                                                                 .withSeats(4)
-                                                                .with(new Warm(
+                                                                .with(new WarmSessionRules(
                                                                         3,
                                                                         20,
                                                                         Duration.ofHours(2),

@@ -13,6 +13,7 @@ import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.feature.usage.UsageLedger;
 import org.carrel.main.Features;
+import org.carrel.server.host.StateDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -9,6 +9,8 @@ import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
 import org.carrel.main.Features;
+import org.carrel.server.host.Privileges;
+import org.carrel.server.lifecycle.StartException;
 
 /// Runs several nodes in one JVM. Each node has the same components, sockets, files and starter as with `carrel up
 /// --config FILE`, but does not support hot restarts.
@@ -19,7 +21,10 @@ public final class SeveralNodes {
     private SeveralNodes() {}
 
     private record Node(
-            Settings settings, Configuration configuration, Launchers launchers, Optional<ClusterKey> clusterKey) {}
+            Settings settings,
+            Configuration configuration,
+            PrivilegedStartup launchers,
+            Optional<ClusterKey> clusterKey) {}
 
     /// Runs until the process receives a signal. Sessions keep running afterward.
     /// @param files the settings file of each node
@@ -47,8 +52,8 @@ public final class SeveralNodes {
         Configuration configuration = Features.ALL.configuration(Optional.of(file));
         if (!(configuration.load() instanceof Configuration.Loaded.Usable(var settings, var _)))
             throw new StartException("not usable: " + file);
-        Launchers launchers =
-                Launchers.start(RootPreloader.start(), settings, Launchers.uids(settings.stateDirectory()));
+        PrivilegedStartup launchers = PrivilegedStartup.start(
+                RootPreloader.start(), settings, PrivilegedStartup.uids(settings.stateDirectory()));
         launchers.transferOwnership(settings, Features.ALL);
         return new Node(settings, configuration, launchers, ClusterServices.loadKey(settings));
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param published present if a user published the app
 public record Launching(
         StartMode start,
-        Optional<Warm> warm,
+        Optional<WarmSessionRules> warm,
         int seats,
         Optional<Container> container,
         Optional<Long> memoryLimit,
@@ -44,7 +44,7 @@ public record Launching(
         return new Launching(other, warm, seats, container, memoryLimit, cpuLimit, published, hosting);
     }
 
-    public Launching with(Warm other) {
+    public Launching with(WarmSessionRules other) {
         return new Launching(start, Optional.of(other), seats, container, memoryLimit, cpuLimit, published, hosting);
     }
 

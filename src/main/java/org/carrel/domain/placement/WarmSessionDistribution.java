@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.session.SessionKey;
@@ -23,7 +23,7 @@ public final class WarmSessionDistribution {
     /// @param placementRequest the requirements that apply to every session of the app
     /// @return the number of warm sessions for each eligible node, from 0 to the cluster's target
     public static Map<NodeName, Integer> of(
-            KnownNodes knownNodes, PlacementRequest placementRequest, Warm warm, Instant now) {
+            KnownNodes knownNodes, PlacementRequest placementRequest, WarmSessionRules warm, Instant now) {
         require(
                 placementRequest.key().owner().is(Role.WARM),
                 "this session key does not belong to a warm (pre-started) session: " + placementRequest.key());

@@ -31,7 +31,7 @@ import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
-import org.carrel.server.ServiceAccount;
+import org.carrel.server.host.ServiceAccount;
 
 /// Backs up a whole cluster into one encrypted archive, on request or on a schedule, and restores such an archive.
 public final class BackupFeature implements Feature {

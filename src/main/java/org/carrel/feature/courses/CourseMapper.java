@@ -39,7 +39,7 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
 
     /// Returns the courses, sorted by the time of their next meeting.
     List<CourseInfo> infos(List<Course> selected) {
-        CoursePlanner planner = new CoursePlanner(courses, views.current());
+        CourseCapacityForecaster planner = new CourseCapacityForecaster(courses, views.current());
         Instant now = courses.time().instant();
         return selected.stream()
                 .sorted(Comparator.comparing((Course it) -> it.schedule()

@@ -29,7 +29,8 @@ public final class CoursesFeature implements Feature {
         node.legacy.add(new LegacyCourses(node.store, records));
         CourseStore store = new CourseStore(records);
         AppCatalog apps = node.apps.catalog();
-        node.apps.extendCatalog(new CourseCatalog(apps, store, node.apps.kinds::supportsWarmSessions, node.time));
+        node.apps.extendCatalog(
+                new CourseWarmingCatalog(apps, store, node.apps.kinds::supportsWarmSessions, node.time));
         return running -> {
             Courses courses = new Courses(
                     store,

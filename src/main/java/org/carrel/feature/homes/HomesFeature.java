@@ -57,7 +57,7 @@ import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
-import org.carrel.server.StateDirectory;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.session.Homes;
 
 /// Tracks which node stores each user's home directory, moves homes between nodes, and keeps replicas of them.

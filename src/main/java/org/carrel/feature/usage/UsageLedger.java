@@ -19,7 +19,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.usage.api.MachineRuns;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.model.SessionPeriods;
-import org.carrel.server.StateDirectory;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.server.metrics.Metrics;
 import org.carrel.session.UsedTime;
 import org.carrel.session.agent.Agent;

@@ -11,8 +11,8 @@ import org.carrel.config.Settings;
 import org.carrel.launch.process.HomeOwnershipTransfer;
 import org.carrel.launch.process.HomeOwnershipTransfer.Change;
 import org.carrel.server.FeatureSet;
-import org.carrel.server.Launchers;
-import org.carrel.server.Privileges;
+import org.carrel.server.PrivilegedStartup;
+import org.carrel.server.host.Privileges;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -56,7 +56,7 @@ public final class AccountsCommand implements Callable<Integer> {
             throw new IOException("the settings file has errors; run `carrel check` to list them");
         Settings settings = usable.settings();
         HomeOwnershipTransfer handover =
-                new HomeOwnershipTransfer(Launchers.directories(settings), Launchers.uids(settings));
+                new HomeOwnershipTransfer(PrivilegedStartup.directories(settings), PrivilegedStartup.uids(settings));
         List<Change> pending = handover.pending();
         if (pending.isEmpty()) {
             System.out.println("No files need to be transferred to another account.");

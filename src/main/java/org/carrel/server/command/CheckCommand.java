@@ -30,10 +30,10 @@ import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
-import org.carrel.server.Launchers;
-import org.carrel.server.Privileges;
-import org.carrel.server.StateDirectory;
+import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.health.UsersFileMismatchAlerts;
+import org.carrel.server.host.Privileges;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.TroubleInfo;
@@ -85,7 +85,7 @@ public final class CheckCommand implements Callable<Integer> {
         Optional<String> dockerProblem =
                 settings.flatMap(it -> dockerProblem(it.node().docker().socket()));
         Optional<Path> running = settings.map(StateDirectory::localSocket).filter(Files::isWritable);
-        FileAccessProbe reader = Launchers.reader();
+        FileAccessProbe reader = PrivilegedStartup.reader();
         Optional<String> unlimited = ProcessLauncher.memoryLimitProblem();
         SettingsCheck.Outcome outcome = SettingsCheck.run(configuration, new SettingsCheck.MachineChecks() {
             @Override

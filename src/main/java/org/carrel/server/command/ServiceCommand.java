@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.cli.CommandWithSubcommands;
-import org.carrel.server.Privileges;
+import org.carrel.server.host.Privileges;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

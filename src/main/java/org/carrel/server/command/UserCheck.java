@@ -25,8 +25,8 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.server.Launchers;
-import org.carrel.server.StateDirectory;
+import org.carrel.server.PrivilegedStartup;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MachineAccountInfo;
@@ -160,7 +160,7 @@ final class UserCheck {
         return "  groups: " + formatList(groups) + "\n  apps: " + formatList(accessibleApps) + "\n  group limits: "
                 + formatList(rules)
                 + "\n  Linux account on this node: "
-                + ProcessLauncher.describeAccount(Launchers.directories(settings), user)
+                + ProcessLauncher.describeAccount(PrivilegedStartup.directories(settings), user)
                 + "\n" + describeRemoteAccounts(user);
     }
 

@@ -23,7 +23,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.node.RestartBackoff;
 import org.carrel.domain.node.WarmSessionPlan;
 import org.carrel.domain.session.End;
@@ -79,7 +79,11 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     /// @param unchanged whether the previous scan found the same fingerprint; this check avoids loading partly
     ///     copied files
     private record WarmApp(
-            App app, Warm warm, String fingerprint, Optional<String> parentFingerprint, boolean unchanged) {}
+            App app,
+            WarmSessionRules warm,
+            String fingerprint,
+            Optional<String> parentFingerprint,
+            boolean unchanged) {}
 
     /// @param unavailable the apps that temporarily cannot be started, whose existing warm sessions are kept
     private record AppScan(Map<AppId, WarmApp> apps, Set<AppId> unavailable) {}
@@ -114,9 +118,9 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
         thread = Threads.start("agent warm", () -> run(node, wanted));
     }
 
-    /// Returns the fingerprint that a warm or shared session must have to be assigned to a user now. Warm sessions
-    /// never match a request with non-default options. For shared sessions, the fingerprint is computed on every
-    /// call, so that a pending scan never causes a user to get a separate process.
+    /// Returns the fingerprint that a warm or shared session must have to be assigned to a user now.
+    /// WarmSessionRules sessions never match a request with non-default options. For shared sessions, the
+    /// fingerprint is computed on every call, so that a pending scan never causes a user to get a separate process.
     Optional<String> fingerprint(App app) {
         KindDriver driver = agentContext.kinds().get(app.kind());
         return app.launching().seats() > 1 && driver != null
@@ -188,7 +192,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
         boolean draining = views.current().nodes().stream().anyMatch(NodeFacts::draining);
         for (AppCatalog.Entry entry : draining ? List.<AppCatalog.Entry>of() : appCatalog.entries()) {
             App app = entry.app().withSelection(Selection.NONE);
-            Optional<Warm> warm = app.launching().warm();
+            Optional<WarmSessionRules> warm = app.launching().warm();
             KindDriver driver = agentContext.kinds().get(app.kind());
             if (warm.isEmpty() || driver == null) continue;
             Optional<List<String>> seen = entry.problem().isPresent() ? Optional.empty() : agentContext.filesOf(app);

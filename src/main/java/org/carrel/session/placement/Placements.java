@@ -19,7 +19,7 @@ import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.Eligibility;
@@ -141,7 +141,7 @@ public final class Placements implements Starts, AutoCloseable {
 
     /// Returns this node's share of the app's warm sessions, or empty if the other members are not known yet.
     public OptionalInt warmShare(App app) {
-        Optional<Warm> warm = app.launching().warm();
+        Optional<WarmSessionRules> warm = app.launching().warm();
         if (warm.isEmpty()) return OptionalInt.of(0);
         if (!context.ready().isReady()) return OptionalInt.empty();
         SessionKey warmKey = PreloadedSessionKeys.of(Role.WARM, app.id(), "0", 0);

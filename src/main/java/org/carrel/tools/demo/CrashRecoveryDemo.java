@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.http.client.ServerAddress;
-import org.carrel.server.CarrelInstallation;
-import org.carrel.server.StartException;
+import org.carrel.server.host.CarrelInstallation;
+import org.carrel.server.lifecycle.StartException;
 
 /// Implements `carrel demo --kill-us`. It runs the demo in a child process, and repeatedly kills that process with
 /// SIGKILL and restarts it while users are working. It compares snapshots taken before each kill and after each

@@ -25,17 +25,17 @@ import org.carrel.config.MachineSize;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.End;
-import org.carrel.server.CarrelInstallation;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
-import org.carrel.server.Launchers;
-import org.carrel.server.Privileges;
+import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.RootPreloader;
 import org.carrel.server.Server;
-import org.carrel.server.ServerProcess;
-import org.carrel.server.StartException;
-import org.carrel.server.StartupChecks;
-import org.carrel.server.TakeOver;
+import org.carrel.server.host.CarrelInstallation;
+import org.carrel.server.host.Privileges;
+import org.carrel.server.lifecycle.ServerProcess;
+import org.carrel.server.lifecycle.StartException;
+import org.carrel.server.lifecycle.StartupChecks;
+import org.carrel.server.lifecycle.TakeOver;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -212,7 +212,7 @@ public final class DemoCommand implements Callable<Integer> {
                                 hash,
                                 from.hasPredecessor(),
                                 others,
-                                Launchers.uids(stateOf(DemoNode.STANDALONE)),
+                                PrivilegedStartup.uids(stateOf(DemoNode.STANDALONE)),
                                 log))
                 .run(takeOverOptions.describeProcess(), from, warmUp);
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.carrel.base.Threads;
-import org.carrel.server.CarrelInstallation;
+import org.carrel.server.host.CarrelInstallation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.carrel.domain.app.FrontRules;
-import org.carrel.server.StartException;
+import org.carrel.server.lifecycle.StartException;
 
 /// The demo's Rserve configuration.
 /// @param port the loopback port, up to 65535, or 0 to disable Rserve

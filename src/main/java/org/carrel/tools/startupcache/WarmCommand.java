@@ -38,7 +38,7 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.StarterTraining;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
-import org.carrel.server.Launchers;
+import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.Server;
 import org.carrel.tools.demo.DemoCommand;
 import org.carrel.tools.demo.DemoNode;
@@ -191,7 +191,7 @@ public final class WarmCommand implements Callable<Integer> {
         Settings settings = withTrainingAddresses(DemoCommand.withRunnableApps(defaults.settings(), kinds), node);
         DemoSettings demo = new DemoSettings(settings, defaults.password());
         DemoCommand.writeUsers(demo, PasswordHash.of(PASSWORD));
-        try (Launchers oneUid = Launchers.ofOneUid(settings);
+        try (PrivilegedStartup oneUid = PrivilegedStartup.ofOneUid(settings);
                 Server server = new Server(
                         features,
                         settings,

@@ -9,8 +9,8 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
-import org.carrel.cluster.Invites;
-import org.carrel.cluster.Invites.Invited;
+import org.carrel.cluster.JoinTokens;
+import org.carrel.cluster.JoinTokens.Invited;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.InvitationAnswer;
@@ -19,7 +19,7 @@ import org.carrel.web.api.InvitationRequest;
 /// Provides the REST endpoint that creates join tokens for new nodes. A node can act on behalf of every user, which
 /// exceeds the rights of a portal administrator. Tokens are therefore issued only through the node's local socket,
 /// whose callers can already read the cluster key.
-public record JoinTokenResources(Invites invites, Audit audit) {
+public record JoinTokenResources(JoinTokens invites, Audit audit) {
     private static final long MIN_LIFETIME_SECONDS = 60;
     private static final long MAX_LIFETIME_SECONDS = 86_400;
     private static final long DEFAULT_LIFETIME_SECONDS = 900;

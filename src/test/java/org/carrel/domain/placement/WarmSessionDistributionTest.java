@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.ExpectedUsers;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.SessionKey;
@@ -26,10 +26,10 @@ class WarmSessionDistributionTest {
             KnownNodeFixtures.member("n1", 8), KnownNodeFixtures.member("n2", 8), KnownNodeFixtures.member("n3", 16)));
 
     private Map<NodeName, Integer> shares(int minFree, int max) {
-        return shares(new Warm(minFree, max, Duration.ofHours(1)), Instant.EPOCH);
+        return shares(new WarmSessionRules(minFree, max, Duration.ofHours(1)), Instant.EPOCH);
     }
 
-    private Map<NodeName, Integer> shares(Warm warm, Instant now) {
+    private Map<NodeName, Integer> shares(WarmSessionRules warm, Instant now) {
         return WarmSessionDistribution.of(new KnownNodes(knownNodes), REQUEST, warm, now);
     }
 
@@ -49,7 +49,7 @@ class WarmSessionDistributionTest {
     void a_scheduled_class_gets_one_warm_session_per_user() {
         Instant nine = Instant.parse("2026-10-05T09:00:00Z");
         ExpectedUsers statistics = new ExpectedUsers("Statistics 1", nine, nine.plusSeconds(3600), 12);
-        Warm warm = new Warm(2, 100, Duration.ofHours(1), List.of(statistics));
+        WarmSessionRules warm = new WarmSessionRules(2, 100, Duration.ofHours(1), List.of(statistics));
         assertThat(sum(shares(warm, nine.minusSeconds(1200)))).isEqualTo(2);
         assertThat(sum(shares(warm, nine.minusSeconds(300)))).isEqualTo(12);
         assertThat(warm.targetCount(5, nine)).as("five have come").isEqualTo(7);

@@ -20,7 +20,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.StartMode;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Capacity;
@@ -118,7 +118,7 @@ final class RealAgentFixture implements AutoCloseable {
     }
 
     RealAgentFixture warm(String id, int minFree) {
-        Launching launching = Launching.ORDINARY.with(new Warm(minFree, 100, Duration.ofHours(1)));
+        Launching launching = Launching.ORDINARY.with(new WarmSessionRules(minFree, 100, Duration.ofHours(1)));
         apps.computeIfPresent(
                 new AppId(id),
                 (_, entry) -> new AppCatalog.Entry(entry.app().withLaunching(launching), entry.problem()));

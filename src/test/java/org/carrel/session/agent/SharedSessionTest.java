@@ -14,7 +14,7 @@ import org.carrel.cluster.view.View;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Launching;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.session.Seats;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -56,7 +56,7 @@ class SharedSessionTest {
 
     @Test
     void a_warm_session_is_shared_until_its_seats_are_full() throws Exception {
-        launch(Launching.ORDINARY.withSeats(2).with(new Warm(1, 100, Duration.ofHours(1))));
+        launch(Launching.ORDINARY.withSeats(2).with(new WarmSessionRules(1, 100, Duration.ofHours(1))));
         try (Agent agent = bench.open()) {
             agent.keepWarm(_ -> OptionalInt.of(1));
             SessionId warm = warm(AgentFixture.await(agent, view -> warm(view).isPresent()))

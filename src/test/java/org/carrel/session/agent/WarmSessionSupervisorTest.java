@@ -26,7 +26,7 @@ import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Selection;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.FencingToken;
@@ -72,7 +72,7 @@ class WarmSessionSupervisorTest {
         bench.apps.computeIfPresent(
                 APP,
                 (_, entry) -> new AppCatalog.Entry(
-                        entry.app().withLaunching(Launching.ORDINARY.with(new Warm(minFree, 100, ttl))),
+                        entry.app().withLaunching(Launching.ORDINARY.with(new WarmSessionRules(minFree, 100, ttl))),
                         entry.problem()));
     }
 
@@ -293,7 +293,9 @@ class WarmSessionSupervisorTest {
         bench.apps.computeIfPresent(
                 other,
                 (_, entry) -> new AppCatalog.Entry(
-                        entry.app().withLaunching(Launching.ORDINARY.with(new Warm(1, 100, Duration.ofHours(1)))),
+                        entry.app()
+                                .withLaunching(
+                                        Launching.ORDINARY.with(new WarmSessionRules(1, 100, Duration.ofHours(1)))),
                         Optional.empty()));
         View view = AgentFixture.await(agent, now -> ready(now).stream().anyMatch(id -> belongsTo(now, id, other)));
         return ready(view).stream()

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.config.DefaultPaths;
 import org.carrel.config.MachineSize;
-import org.carrel.server.StartException;
+import org.carrel.server.lifecycle.StartException;
 import org.junit.jupiter.api.Test;
 
 class DemoRserveTest {

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
-import org.carrel.cluster.Invites.Invited;
+import org.carrel.cluster.JoinTokens.Invited;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;

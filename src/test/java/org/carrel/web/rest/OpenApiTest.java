@@ -16,7 +16,7 @@ import java.util.Set;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.json.Json;
-import org.carrel.cluster.Invites;
+import org.carrel.cluster.JoinTokens;
 import org.carrel.cluster.Members;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
@@ -108,7 +108,7 @@ class OpenApiTest {
 
     @Test
     void every_response_matches_its_schema() throws Exception {
-        fixture.invited = new Invites.Invited.Token("carrel-join-abc", "0a1b2c3d", FakeAgent.NOW);
+        fixture.invited = new JoinTokens.Invited.Token("carrel-join-abc", "0a1b2c3d", FakeAgent.NOW);
         fixture.agent.machines = List.of(new MachineApp(new AppId("desk"), "rstudio", "Desk", "", Audience.EVERYBODY));
         fixture.courses.courses.store().put(COURSE);
         fixture.pools.requestMachine("rstudio", new UserId("root"));

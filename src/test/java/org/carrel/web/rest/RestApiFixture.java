@@ -31,7 +31,7 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.AuditTrail;
 import org.carrel.cluster.History;
-import org.carrel.cluster.Invites;
+import org.carrel.cluster.JoinTokens;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.view.ViewPublisher;
@@ -136,7 +136,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     public final FakeNotices notices = new FakeNotices();
     public final FakePools pools = new FakePools("rstudio", 2, 4, Optional.empty());
     volatile Set<String> invitedRoles = Set.of();
-    volatile Invites.Invited invited = new Invites.Invited.Impossible("no cluster");
+    volatile JoinTokens.Invited invited = new JoinTokens.Invited.Impossible("no cluster");
 
     public final FakePublishing published = new FakePublishing();
     public final CourseFixture courses = new CourseFixture(agent);

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.config.Settings;
-import org.carrel.server.StateDirectory;
+import org.carrel.server.host.StateDirectory;
 
 /// Decides which files of this node are backed up: every file that the settings name, and everything in the state
 /// directory that is not excluded here. A new feature's files are therefore included without any change to this class.

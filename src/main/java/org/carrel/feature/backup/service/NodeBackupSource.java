@@ -14,7 +14,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.service.BackupService.Content;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.launch.storage.HomeFiles;
-import org.carrel.server.StateDirectory;
+import org.carrel.server.host.StateDirectory;
 
 /// Provides this node's parts of a backup. `NodeRestore` puts the parts back.
 public final class NodeBackupSource implements NodeBackup.Source {

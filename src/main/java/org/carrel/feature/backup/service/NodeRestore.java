@@ -33,10 +33,10 @@ import org.carrel.feature.usage.api.StoredLedger;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.FeatureSet;
-import org.carrel.server.Launchers;
-import org.carrel.server.Privileges;
-import org.carrel.server.StartupChecks;
-import org.carrel.server.StateDirectory;
+import org.carrel.server.PrivilegedStartup;
+import org.carrel.server.host.Privileges;
+import org.carrel.server.host.StateDirectory;
+import org.carrel.server.lifecycle.StartupChecks;
 import org.jspecify.annotations.Nullable;
 
 /// Restores one node of a backup on this machine. The node's files come first, because its settings say where
@@ -62,7 +62,7 @@ public final class NodeRestore implements AutoCloseable {
     private final HomeRestore.Survey survey = new HomeRestore.Survey();
     private Optional<KeyPart> key = Optional.empty();
     private @Nullable Settings settings;
-    private @Nullable Launchers launchers;
+    private @Nullable PrivilegedStartup launchers;
     private @Nullable ProcessLauncher launcher;
     private @Nullable HomeRestore homes;
     private boolean hasSessions;
@@ -121,7 +121,7 @@ public final class NodeRestore implements AutoCloseable {
                 homes == null ? HomeRestore.Result.NOTHING : homes.result(),
                 restoredFiles,
                 suffix,
-                Launchers.directories(restoredSettings()).homes(),
+                PrivilegedStartup.directories(restoredSettings()).homes(),
                 restoredSettings().node().name());
     }
 
@@ -239,7 +239,7 @@ public final class NodeRestore implements AutoCloseable {
         Settings here = restoredSettings();
         HomeLocations locations = storedHomes.storedLocations(here);
         Accounts accounts = StoredUsers.accounts(StateDirectory.STORE.in(here));
-        launchers = Launchers.start(Optional.empty(), here, Launchers.uids(here));
+        launchers = PrivilegedStartup.start(Optional.empty(), here, PrivilegedStartup.uids(here));
         launchers.dropRootPrivileges(here, features);
         launcher = launchers.launcher();
         HomeFiles files = launcher.homes();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
@@ -15,7 +15,7 @@ import org.carrel.domain.user.Principal;
 /// A scheduled class in which each participant uses one session of each listed app.
 /// @param groups the groups whose members attend; may be empty
 /// @param apps the apps that the course uses; not empty and without duplicates
-/// @param people the expected number of participants, 1 to `Warm.MAX_SESSIONS`
+/// @param people the expected number of participants, 1 to `WarmSessionRules.MAX_SESSIONS`
 /// @param warm whether to start sessions in advance for apps that support warm sessions
 /// @param reserve the percentage of the configured memory and CPU that is reserved for each session during a meeting,
 ///     from `MIN_RESERVE` to `RESERVE_ALL`. The session's resource limits do not change
@@ -38,8 +38,8 @@ public record Course(
         apps = apps.stream().distinct().toList();
         require(!apps.isEmpty(), "apps: choose at least one app");
         require(
-                people >= 1 && people <= Warm.MAX_SESSIONS,
-                "people: must be between 1 and " + Warm.MAX_SESSIONS + ", not " + people);
+                people >= 1 && people <= WarmSessionRules.MAX_SESSIONS,
+                "people: must be between 1 and " + WarmSessionRules.MAX_SESSIONS + ", not " + people);
         require(
                 reserve >= MIN_RESERVE && reserve <= RESERVE_ALL,
                 "reserve: must be between " + MIN_RESERVE + " and " + RESERVE_ALL + " percent, not " + reserve);

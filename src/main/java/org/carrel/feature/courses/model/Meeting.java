@@ -1,7 +1,7 @@
 package org.carrel.feature.courses.model;
 
 import java.time.Instant;
-import org.carrel.domain.app.Warm;
+import org.carrel.domain.app.WarmSessionRules;
 
 /// One occurrence of a course.
 public record Meeting(Instant from, Instant until) {
@@ -11,6 +11,6 @@ public record Meeting(Instant from, Instant until) {
 
     /// Returns whether the meeting is in progress, or so close that its warm sessions are being started.
     public boolean isOpen(Instant now) {
-        return !now.isBefore(from.minus(Warm.LEAD_TIME)) && now.isBefore(until);
+        return !now.isBefore(from.minus(WarmSessionRules.LEAD_TIME)) && now.isBefore(until);
     }
 }

@@ -18,9 +18,9 @@ import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.Cursor;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.feature.publishing.accounts.ListedAccounts;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppRecord;
-import org.carrel.feature.publishing.model.ListedAccounts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -21,10 +21,10 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.accounts.ListedAccounts;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppAddress;
 import org.carrel.feature.publishing.model.AppRecord;
-import org.carrel.feature.publishing.model.ListedAccounts;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Variables;
 

@@ -17,6 +17,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.accounts.ListedAccounts;
 import org.carrel.feature.publishing.model.Deployment.Outcome;
 import org.carrel.feature.publishing.model.Deployment.State;
 import org.carrel.support.AuthNode;

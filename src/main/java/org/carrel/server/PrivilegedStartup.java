@@ -1,0 +1,179 @@
+package org.carrel.server;
+
+import java.io.IOException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.carrel.auth.OidcProviders;
+import org.carrel.base.file.FileAccessProbe;
+import org.carrel.base.mail.MailSettings;
+import org.carrel.base.mail.Mailer;
+import org.carrel.config.OidcSettings;
+import org.carrel.config.Settings;
+import org.carrel.domain.app.Attachment;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.launch.process.Directories;
+import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.launch.process.StarterProcess;
+import org.carrel.server.host.Privileges;
+import org.carrel.server.host.ServiceAccount;
+import org.carrel.server.host.StateDirectory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sets up the launcher for this node's sessions, and drops root privileges. The setup has three steps, so that other
+/// work that needs root can run between the first two while the privileged starter starts up:
+///
+/// 1. `start` sends the starter its directories, without waiting for the starter.
+/// 2. `dropRootPrivileges` permanently drops root privileges, if the process has them.
+/// 3. `launcher` waits for the starter.
+///
+/// Without root, everything runs under one uid. Closing this object stops the starter, but sessions keep running.
+public final class PrivilegedStartup implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PrivilegedStartup.class);
+
+    private record Root(StarterProcess starter, ServiceAccount account, RootPreloader ahead) {}
+
+    private final Directories directories;
+    private final Optional<Root> root;
+    private final PasswordProviders passwordProviders;
+
+    private PrivilegedStartup(Directories directories, Optional<Root> root, PasswordProviders passwordProviders) {
+        this.directories = directories;
+        this.root = root;
+        this.passwordProviders = passwordProviders;
+    }
+
+    /// @param uids the location of the users' uid assignments, which all Carrel processes on a machine share
+    /// @param ahead the privileged setup that was started in advance for this instance only; if empty, the setup is
+    ///     started now
+    public static PrivilegedStartup start(Optional<RootPreloader> ahead, Settings settings, Path uids)
+            throws IOException, InterruptedException {
+        Optional<RootPreloader> rootSetup = ahead.isPresent() ? ahead : RootPreloader.start();
+        if (rootSetup.isEmpty()) return ofOneUid(settings);
+        Directories directories = directories(settings);
+        ServiceAccount account = ServiceAccount.ofThisMachine();
+        StarterProcess starter = rootSetup.get().starter();
+        starter.configure(directories, uids, account.uid(), account.gid());
+        return new PrivilegedStartup(
+                directories,
+                Optional.of(new Root(starter, account, rootSetup.get())),
+                PasswordProviders.start(settings.signIn().providers()));
+    }
+
+    public static PrivilegedStartup ofOneUid(Settings settings) throws IOException {
+        if (!settings.sessions().accounts().isEmpty())
+            log.warn("sessions.accounts has no effect because Carrel was not started as root");
+        return new PrivilegedStartup(
+                directories(settings),
+                Optional.empty(),
+                PasswordProviders.start(settings.signIn().providers()));
+    }
+
+    public static Directories directories(Settings settings) {
+        Directories own = Directories.below(
+                        settings.stateDirectory(), settings.storage().runDirectory())
+                .withEngine(settings.node().docker().socket())
+                .withRservers(settings.catalog().apps().stream()
+                        .flatMap(app -> app.attachment().stream())
+                        .map(Attachment::server)
+                        .flatMap(server -> server instanceof Endpoint.Unix(var path) ? Stream.of(path) : Stream.empty())
+                        .distinct()
+                        .toList());
+        return settings.storage()
+                .sharedHomes()
+                .map(own::withHomes)
+                .orElse(own)
+                .withAccounts(settings.sessions().accounts())
+                .withPamService(settings.sessions().pamService());
+    }
+
+    public void dropRootPrivileges(Settings settings, FeatureSet features) throws IOException, InterruptedException {
+        if (root.isEmpty() || !Privileges.isRoot()) return;
+        ServiceAccount account = root.get().account();
+        transferOwnership(settings, features);
+        openEveryJar();
+        if (settings.operations().mail().isPresent()) Mailer.openLibrary();
+        if (OidcSettings.of(settings.signIn().providers()).findAny().isPresent()) OidcProviders.openLibrary();
+        root.get().ahead().await();
+        Privileges.dropTo(account.uid(), account.gid());
+        log.info("dropped root privileges uid={} gid={}", account.uid(), account.gid());
+    }
+
+    /// Gives Carrel's own user ownership of the files that it writes after dropping privileges. This method must be
+    /// called as root.
+    void transferOwnership(Settings settings, FeatureSet features) throws IOException {
+        ServiceAccount account = root.orElseThrow().account();
+        for (StateDirectory directory : StateDirectory.values()) {
+            Path path = directory.in(settings);
+            // Published apps may have a million files, and only Carrel's own user ever writes them.
+            boolean isDone = directory == StateDirectory.PUBLISHED
+                    && Files.exists(path)
+                    && Files.getAttribute(path, "unix:uid").equals(account.uid());
+            if (!isDone) account.chownRecursively(path);
+        }
+        if (Files.exists(settings.signIn().usersFile()))
+            account.grantReadAccess(settings.signIn().usersFile());
+        Optional<Path> login = settings.node().docker().login().filter(Files::exists);
+        if (login.isPresent()) account.grantReadAccess(login.get());
+        for (OidcSettings provider :
+                OidcSettings.of(settings.signIn().providers()).toList()) {
+            Optional<Path> secret = provider.secretFile().filter(Files::exists);
+            if (secret.isPresent()) account.grantReadAccess(secret.get());
+        }
+        for (Feature feature : features) feature.prepareAsRoot(settings, account);
+        Optional<Path> mail = settings.operations().mail().flatMap(MailSettings::passwordFile);
+        if (mail.isPresent()) account.grantReadAccess(mail.get());
+    }
+
+    /// Returns the process launcher, which the caller must close.
+    public ProcessLauncher launcher() throws IOException {
+        if (root.isPresent() && Privileges.isRoot())
+            throw new IllegalStateException("root privileges have not been dropped");
+        return root.isPresent() ? root.get().starter().launcher(directories) : ProcessLauncher.ofOneUid(directories);
+    }
+
+    /// Returns the password providers, which are closed together with this object.
+    PasswordProviders passwordProviders() {
+        return passwordProviders;
+    }
+
+    @Override
+    public void close() throws IOException {
+        passwordProviders.close();
+        if (root.isPresent()) root.get().starter().close();
+    }
+
+    /// Returns the location of the users' uid assignments. If homes are shared, the assignments are stored next to
+    /// the homes, because all nodes must use the same uids.
+    public static Path uids(Settings settings) {
+        return uids(settings.storage().sharedHomes().orElse(settings.stateDirectory()));
+    }
+
+    /// Returns the default location of the uid assignments, which applies unless several processes share them.
+    public static Path uids(Path stateDirectory) {
+        return stateDirectory.resolve("uids");
+    }
+
+    /// Returns the identity with which Carrel would read files at runtime if the current user started it now.
+    public static FileAccessProbe reader() throws IOException {
+        if (!Privileges.isRoot()) return FileAccessProbe.currentUser();
+        ServiceAccount account = ServiceAccount.ofThisMachine();
+        return new FileAccessProbe(account.uid(), account.gid());
+    }
+
+    /// Opens all JAR files in advance, because the installation directory may be unreadable after root privileges
+    /// are dropped. The JVM opens each JAR lazily and keeps it open. It does so twice: once for class and resource
+    /// lookups, and once for reads through a URL.
+    private static void openEveryJar() throws IOException {
+        ClassLoader loader = PrivilegedStartup.class.getClassLoader();
+        for (String inJars : List.of(
+                "META-INF/MANIFEST.MF", PrivilegedStartup.class.getName().replace('.', '/') + ".class"))
+            for (URL found : Collections.list(loader.getResources(inJars)))
+                found.openConnection().connect();
+    }
+}

@@ -1,0 +1,76 @@
+package org.carrel.server.host;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The system account that Carrel runs as after it has dropped root privileges. Only root can give it access to files.
+public record ServiceAccount(int uid, int gid) {
+    private static final String USER = "carrel";
+
+    /// The file in which the `carrel` user is looked up. If that user does not exist, Carrel uses
+    /// `FALLBACK_ACCOUNT`, whose uid is below the range for sessions and outside the ranges for other users.
+    private static final Path PASSWD = Path.of("/etc/passwd");
+    private static final ServiceAccount FALLBACK_ACCOUNT = new ServiceAccount(69_999, 69_999);
+
+    public static ServiceAccount ofThisMachine() throws IOException {
+        return find(PASSWD);
+    }
+
+    /// Looks up Carrel's system account. The file is read as ISO 8859-1, because the full names in it may use any
+    /// encoding.
+    public static ServiceAccount find(Path passwd) throws IOException {
+        for (String line : Files.readAllLines(passwd, StandardCharsets.ISO_8859_1)) {
+            String[] fields = line.split(":");
+            if (fields.length > 3 && fields[0].equals(USER))
+                return new ServiceAccount(Integer.parseInt(fields[2]), Integer.parseInt(fields[3]));
+        }
+        return FALLBACK_ACCOUNT;
+    }
+
+    /// Changes the owner of a directory tree. No other user can write to the parent directories, and symbolic links
+    /// are not followed, so root cannot be tricked into changing the owner of other files.
+    public void chownRecursively(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path path : (Iterable<Path>) all::iterator) {
+                Map<String, Object> present = Files.readAttributes(path, "unix:uid,gid", LinkOption.NOFOLLOW_LINKS);
+                // Skip files that already have the right owner, because a read-only file system rejects even a change
+                // that has no effect.
+                if (present.equals(Map.of("uid", uid, "gid", gid))) continue;
+                Files.setAttribute(path, "unix:uid", uid, LinkOption.NOFOLLOW_LINKS);
+                Files.setAttribute(path, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
+            }
+        }
+    }
+
+    /// Makes the file readable by Carrel's group. A file on a read-only mount, such as a container secret, is
+    /// accepted unchanged if it is already readable.
+    public void grantReadAccess(Path file) throws IOException {
+        try {
+            Files.setAttribute(file, "unix:gid", gid);
+            // Tools that write secrets, such as `docker login`, make the file readable only by its owner.
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+            if (permissions.add(PosixFilePermission.GROUP_READ)) Files.setPosixFilePermissions(file, permissions);
+        } catch (FileSystemException readOnly) {
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+            if (permissions.contains(PosixFilePermission.OTHERS_READ)) return;
+            if (permissions.contains(PosixFilePermission.GROUP_READ)
+                    && Files.getAttribute(file, "unix:gid").equals(gid)) return;
+            throw new IOException(
+                    file + " must be readable by Carrel's group " + gid
+                            + ", but the file's permissions could not be changed (" + readOnly.getReason()
+                            + "). If the file is mounted read-only, change the"
+                            + " permissions of the original file. Either run `chgrp " + gid
+                            + "` and `chmod g+r` on it, or run `chmod o+r` on it",
+                    readOnly);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package org.carrel.server.host;
+
+import java.nio.file.Path;
+import org.carrel.config.Settings;
+
+/// The subdirectories in which Carrel's unprivileged user stores state. The state directory itself belongs to root, so
+/// `Launchers` creates each subdirectory and changes its owner before root is dropped. A new constant is automatically
+/// set up in this way and included in backups (see `BackupScope`).
+public enum StateDirectory {
+    /// The agent's journal and sockets. Sessions' files are elsewhere and belong to their users.
+    AGENT("agent"),
+    AUDIT("audit"),
+    AUTH("auth"),
+    /// The list of replicas, and the node name under which the homes on this disk are listed.
+    HOME("home"),
+    LEDGER("ledger"),
+    /// The cluster members that this node knew when it last ran.
+    MEMBERSHIP("cluster"),
+    /// This node's identity and certificate, and the list of revoked nodes.
+    NODE("node"),
+    /// Courses and notices.
+    PORTAL("portal"),
+    /// The unpacked versions of published apps. Missing ones are unpacked again.
+    PUBLISHED("published"),
+    /// Published apps with their secrets, and the archives of their versions.
+    PUBLISHING("publishing"),
+    /// The output and history of sessions that have ended.
+    SESSION_LOGS("session-logs"),
+    /// The replicated store.
+    STORE("store");
+
+    private final String directoryName;
+
+    StateDirectory(String directoryName) {
+        this.directoryName = directoryName;
+    }
+
+    public Path in(Settings settings) {
+        return in(settings.stateDirectory());
+    }
+
+    public Path in(Path stateDirectory) {
+        return stateDirectory.resolve(directoryName);
+    }
+
+    /// Returns the path of the socket through which local commands call the API without a token.
+    public static Path localSocket(Settings settings) {
+        return AGENT.in(settings).resolve("local.sock");
+    }
+
+    /// Returns the file that lists the ended sessions. It is stored next to the session logs.
+    public static Path historyFile(Settings settings) {
+        return SESSION_LOGS.in(settings).resolve("history.jsonl");
+    }
+}

@@ -1,0 +1,303 @@
+package org.carrel.server.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.carrel.base.ProgramVersion;
+import org.carrel.cluster.legacy.LegacyBridge;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.config.Configuration;
+import org.carrel.config.Settings;
+import org.carrel.domain.session.End;
+import org.carrel.gateway.GatewayHandoff;
+import org.carrel.gateway.restart.ControlSocket;
+import org.carrel.gateway.restart.HandedConnection;
+import org.carrel.gateway.restart.HandoverMessage.Me;
+import org.carrel.gateway.restart.ListeningSocket;
+import org.carrel.gateway.restart.Successor;
+import org.carrel.launch.Launcher;
+import org.carrel.server.ClusterServices;
+import org.carrel.server.FeatureSet;
+import org.carrel.server.KindRegistry;
+import org.carrel.server.PrivilegedStartup;
+import org.carrel.server.RootPreloader;
+import org.carrel.server.Server;
+import org.carrel.server.host.HeapTrimmer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a server from startup until a signal stops it or a new process takes over.
+public final class ServerProcess {
+    private static final Logger log = LoggerFactory.getLogger(ServerProcess.class);
+    private static final int MAX_REOPEN_ATTEMPTS = 60;
+    private static final Duration SESSION_STOP_TIMEOUT = Duration.ofSeconds(20);
+
+    /// Hooks that let a command customize the server's startup and shutdown.
+    public interface Lifecycle {
+        /// Called before the server opens and before root privileges are dropped, while the starter is
+        /// launching.
+        default void opening() throws IOException, InterruptedException {}
+
+        default Path uids(Settings settings) {
+            return PrivilegedStartup.uids(settings);
+        }
+
+        void opened(Server server);
+
+        void closing(Server server) throws InterruptedException;
+    }
+
+    public static final Lifecycle KEEPING_SESSIONS = new Lifecycle() {
+        @Override
+        public void opened(Server server) {
+            System.out.println("Carrel is at " + server.publicAddress());
+        }
+
+        @Override
+        public void closing(Server server) {
+            // Sessions keep running, and the next start adopts them.
+        }
+    };
+
+    /// Returns the hooks for an environment in which sessions cannot outlive this process. At shutdown, new
+    /// sessions are refused, connected clients may finish, and all sessions are then stopped gracefully. A node
+    /// without sessions leaves its cluster.
+    public static Lifecycle endingSessions(Duration drain) {
+        return new Lifecycle() {
+            @Override
+            public void opened(Server server) {
+                KEEPING_SESSIONS.opened(server);
+            }
+
+            @Override
+            public void closing(Server server) throws InterruptedException {
+                server.agent().stopAcceptingSessions();
+                server.awaitIdleFronts(drain);
+                int remaining = server.agent().stopAll(new End.Stopped("the end of this node"), SESSION_STOP_TIMEOUT);
+                if (remaining > 0)
+                    log.warn(
+                            "some sessions did not stop before the timeout still_running={} timeout_s={}",
+                            remaining,
+                            SESSION_STOP_TIMEOUT.toSeconds());
+            }
+        };
+    }
+
+    private final FeatureSet features;
+    private final Optional<RootPreloader> preloader;
+    private final Settings settings;
+    private final Configuration configuration;
+    private final KindRegistry kinds;
+    private final Lifecycle lifecycle;
+    /// The requests to stop. Each is either a process that wants to take over, or empty for a shutdown signal.
+    private final BlockingQueue<Optional<Successor>> stopRequests = new LinkedBlockingQueue<>();
+
+    private volatile @Nullable Server current;
+
+    /// @param preloader the preloader that this process started; empty if it is not running as root
+    public ServerProcess(
+            FeatureSet features,
+            Optional<RootPreloader> preloader,
+            Settings settings,
+            Configuration configuration,
+            KindRegistry kinds,
+            Lifecycle lifecycle) {
+        this.features = features;
+        this.preloader = preloader;
+        this.settings = settings;
+        this.configuration = configuration;
+        this.kinds = kinds;
+        this.lifecycle = lifecycle;
+    }
+
+    /// Runs the server until SIGTERM or SIGINT, or until a new process has taken over and all remaining requests
+    /// have finished.
+    /// @param warmUpTask a warm-up task that runs before a takeover, while no client is waiting yet
+    /// @return the exit status
+    public int run(Me me, TakeOver from, Runnable warmUpTask) throws IOException, StartException, InterruptedException {
+        CountDownLatch done = new CountDownLatch(1);
+        Thread hook = new Thread(() -> {
+            stopRequests.add(Optional.empty());
+            try {
+                done.await(); // The JVM exits as soon as its shutdown hooks return.
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        List<ListeningSocket> listening = StartupChecks.bindPrivilegedPorts(settings, from.listeners());
+        try (PrivilegedStartup launchers = PrivilegedStartup.start(preloader, settings, lifecycle.uids(settings));
+                HeapTrimmer _ = HeapTrimmer.start()) {
+            lifecycle.opening();
+            Optional<ClusterKey> clusterKey = ClusterServices.loadKey(settings);
+            kinds.readAsRoot(settings.catalog().apps());
+            launchers.dropRootPrivileges(settings, features);
+            if (from.hasPredecessor()) {
+                StartupChecks.checkUsersFile(settings.signIn().usersFile());
+                warmUp(launchers, warmUpTask);
+            }
+            from.receive();
+            Server server = new Server(features, settings, configuration, kinds, launchers, clusterKey, listening);
+            current = server;
+            Runtime.getRuntime().addShutdownHook(hook);
+            if (from.hasPredecessor()) from.complete(server);
+            else {
+                server.accept();
+                lifecycle.opened(server);
+            }
+            Optional<ControlSocket> control = openControlSocket(me);
+            try {
+                serve(server, launchers, clusterKey, control);
+            } finally {
+                control.ifPresent(ControlSocket::close);
+            }
+        } finally {
+            done.countDown();
+        }
+        return 0;
+    }
+
+    /// Runs the code that is slow on first use, before any client has to wait for it.
+    private static void warmUp(PrivilegedStartup launchers, Runnable warmUpTask) throws IOException {
+        try (Launcher launcher = launchers.launcher()) {
+            launcher.scan();
+        }
+        warmUpTask.run();
+    }
+
+    private Optional<ControlSocket> openControlSocket(Me me) {
+        try {
+            return Optional.of(ControlSocket.open(
+                    TakeOver.controlSocket(settings),
+                    me,
+                    this::listeners,
+                    successor -> stopRequests.add(Optional.of(successor))));
+        } catch (IOException | IllegalArgumentException failure) {
+            log.warn(
+                    "`carrel upgrade` will not work, because the control socket could not be opened cause=\"{}\"",
+                    failure.toString());
+            return Optional.empty();
+        }
+    }
+
+    private List<ListeningSocket> listeners(boolean includePeerPort) throws IOException {
+        Server now = current;
+        if (now == null) throw new IOException("Carrel is still starting");
+        List<ListeningSocket> all = new ArrayList<>(now.gateway().duplicateListeners());
+        if (includePeerPort) all.addAll(now.peerListeners());
+        return all;
+    }
+
+    private void serve(
+            Server first, PrivilegedStartup launchers, Optional<ClusterKey> clusterKey, Optional<ControlSocket> control)
+            throws IOException, InterruptedException {
+        Server server = first;
+        while (true) {
+            Optional<Successor> next = stopRequests.take();
+            if (next.isEmpty()) {
+                try (Server last = server) {
+                    lifecycle.closing(last);
+                }
+                return;
+            }
+            try (Successor successor = next.get()) {
+                Optional<HotRestart> started = startHotRestart(server, successor);
+                if (started.isEmpty()) continue;
+                HotRestart hotRestart = started.get();
+                Server oldServer = server;
+                if (hotRestart.handOverTo(successor)) {
+                    control.ifPresent(ControlSocket::close);
+                    drainAfterHandoff(oldServer, hotRestart.departure(), successor);
+                    return;
+                }
+                server = rollBack(oldServer, hotRestart, launchers, clusterKey);
+            }
+        }
+    }
+
+    private static Optional<HotRestart> startHotRestart(Server server, Successor successor)
+            throws InterruptedException {
+        if (LegacyBridge.predatesStore(successor.version())) {
+            successor.refuse("version " + successor.version() + " cannot read the users, tokens and apps that version "
+                    + ProgramVersion.current().number() + " has stored. Nothing was changed. To downgrade,"
+                    + " restore a backup that was made before the upgrade");
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(HotRestart.start(server, successor.takesPeerPort()));
+        } catch (IOException impossible) {
+            successor.refuse(String.valueOf(impossible.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void drainAfterHandoff(Server server, GatewayHandoff handoff, Successor successor)
+            throws InterruptedException {
+        int remaining = handoff.connections() + server.sessionStreams();
+        System.out.println("carrel: process " + successor.pid() + " took over"
+                + (remaining == 0 ? "" : "; this process will exit after finishing " + remaining + " requests"));
+        new RetiredGateway(handoff, server::sessionStreams, RetiredGateway.Receiver.of(successor))
+                .run(settings.operations().upgradeDrain(), this::isShutdownRequested);
+        server.closeAfterHandoff();
+    }
+
+    private boolean isShutdownRequested() {
+        return stopRequests.stream().anyMatch(Optional::isEmpty);
+    }
+
+    /// Reopens the server after a failed hot restart. Failures are retried, because they may be transient and
+    /// clients are still waiting.
+    private Server reopen(HotRestart hotRestart, PrivilegedStartup launchers, Optional<ClusterKey> clusterKey)
+            throws IOException, InterruptedException {
+        for (int tries = 1; ; tries++) {
+            List<ListeningSocket> listening = new ArrayList<>();
+            for (ListeningSocket kept : hotRestart.listeners()) listening.add(kept.duplicate());
+            try {
+                return new Server(features, settings, configuration, kinds, launchers, clusterKey, listening);
+            } catch (IOException failed) {
+                if (tries == MAX_REOPEN_ATTEMPTS) throw failed;
+                log.error(
+                        "could not resume serving requests after a failed hot"
+                                + " restart (Carrel will try again) attempts={} cause=\"{}\"",
+                        tries,
+                        failed.getMessage());
+                TimeUnit.SECONDS.sleep(1);
+            }
+        }
+    }
+
+    /// Rolls back a hot restart in which the new process failed during the handover.
+    private Server rollBack(
+            Server oldServer, HotRestart hotRestart, PrivilegedStartup launchers, Optional<ClusterKey> clusterKey)
+            throws IOException, InterruptedException {
+        Server server = reopen(hotRestart, launchers, clusterKey);
+        current = server;
+        hotRestart.listeners().forEach(ListeningSocket::close);
+        server.accept();
+        for (HandedConnection handedConnection : hotRestart.retainedConnections())
+            server.gateway().adopt(handedConnection);
+        RetiredGateway rest = new RetiredGateway(
+                hotRestart.departure(),
+                oldServer::sessionStreams,
+                RetiredGateway.Receiver.of(server.gateway(), new PredecessorSessionLeases(server.agent())));
+        Thread.ofPlatform().daemon().name("lingering").start(() -> {
+            try {
+                rest.run(settings.operations().upgradeDrain(), this::isShutdownRequested);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            oldServer.closeAfterHandoff();
+        });
+        log.info(
+                "the hot restart was rolled back connections={}",
+                hotRestart.retainedConnections().size());
+        return server;
+    }
+}

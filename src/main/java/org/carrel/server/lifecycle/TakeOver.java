@@ -1,0 +1,167 @@
+package org.carrel.server.lifecycle;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.carrel.base.ProgramVersion;
+import org.carrel.config.Settings;
+import org.carrel.gateway.restart.HandedConnection;
+import org.carrel.gateway.restart.HandoverMessage.Me;
+import org.carrel.gateway.restart.ListeningSocket;
+import org.carrel.gateway.restart.Predecessor;
+import org.carrel.server.Server;
+import org.carrel.server.host.Privileges;
+import org.carrel.server.host.StateDirectory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// The new process's part of a hot restart. In a normal start, there is no previous process and the methods do nothing.
+public final class TakeOver {
+    private static final Logger log = LoggerFactory.getLogger(TakeOver.class);
+    private static final TakeOver NONE = new TakeOver(Optional.empty());
+
+    private final Optional<Predecessor> predecessor;
+    private final List<HandedConnection> handedConnections = new ArrayList<>();
+    private int busy;
+
+    private TakeOver(Optional<Predecessor> predecessor) {
+        this.predecessor = predecessor;
+    }
+
+    /// The `--take-over` option of the commands that start Carrel. It also records their arguments for the next
+    /// process.
+    public static final class Options {
+        private static final Pattern SETTING = Pattern.compile("CARREL_(?!TOKEN|URL|SESSION).*|XDG_.*|NOTIFY_SOCKET");
+
+        @Spec(Spec.Target.MIXEE)
+        private @Nullable CommandSpec spec;
+
+        @Option(
+                names = "--take-over",
+                description = "Replace the Carrel process that uses this state directory, as `carrel upgrade` does.")
+        private boolean takeOver;
+
+        /// Contacts the running process if a takeover was requested. Call this before root privileges are
+        /// dropped.
+        public TakeOver request(Settings settings) throws IOException, StartException {
+            if (!takeOver) return NONE;
+            Optional<Predecessor> running = Predecessor.requestHandover(
+                    controlSocket(settings), ProgramVersion.current().toString());
+            if (running.isEmpty()) {
+                print("no Carrel process is using " + settings.stateDirectory() + "; starting normally");
+                return NONE;
+            }
+            boolean root = Privileges.isRoot();
+            if (root != (running.get().uid() == 0))
+                throw new StartException(
+                        root
+                                ? "the running Carrel was not started as root; run this command as the user who started it"
+                                : "the running Carrel was started as root; run this command as root too");
+            print("preparing to replace process " + running.get().pid() + " (version "
+                    + running.get().version() + ")");
+            return new TakeOver(running);
+        }
+
+        /// Describes this process for a later process that takes over from it.
+        public Me describeProcess() throws IOException {
+            Map<String, String> settings = new TreeMap<>(System.getenv());
+            settings.keySet().removeIf(name -> !SETTING.matcher(name).matches());
+            return new Me(
+                    ProcessHandle.current().pid(),
+                    Privileges.isRoot() ? 0 : Privileges.uid(),
+                    ProgramVersion.current().toString(),
+                    successorArguments(
+                            spec == null
+                                    ? List.of()
+                                    : spec.root().commandLine().getParseResult().originalArgs()),
+                    Path.of("").toAbsolutePath().toString(),
+                    settings);
+        }
+
+        /// Returns the arguments without `--take-over` and without passwords, which the next process does not
+        /// need.
+        static List<String> successorArguments(List<String> given) {
+            List<String> arguments = new ArrayList<>();
+            for (int i = 0; i < given.size(); i++) {
+                String argument = given.get(i);
+                if (argument.equals("--password")) i++;
+                else if (!argument.startsWith("--password=") && !argument.equals("--take-over"))
+                    arguments.add(argument);
+            }
+            return arguments;
+        }
+    }
+
+    static Path controlSocket(Settings settings) {
+        return StateDirectory.AGENT.in(settings).resolve("control.sock");
+    }
+
+    public boolean hasPredecessor() {
+        return predecessor.isPresent();
+    }
+
+    public List<ListeningSocket> listeners() {
+        return predecessor.map(Predecessor::listeners).orElse(List.of());
+    }
+
+    /// Receives the previous process's connections once this process is ready. If that process dies meanwhile, this
+    /// one starts normally.
+    void receive() throws IOException, StartException {
+        if (predecessor.isEmpty()) return;
+        print("ready; taking over the connections");
+        try {
+            busy = predecessor.get().receive(handedConnections);
+        } catch (Predecessor.RefusedException refused) {
+            drop();
+            throw new StartException("process " + predecessor.get().pid()
+                    + " refused to hand over its connections and keeps running: " + refused.getMessage());
+        } catch (EOFException died) {
+            print("process " + predecessor.get().pid() + " exited during the handover; starting normally");
+        } catch (IOException broken) {
+            drop();
+            throw broken;
+        }
+    }
+
+    private void drop() {
+        handedConnections.forEach(HandedConnection::drop);
+        handedConnections.clear();
+    }
+
+    /// Completes the takeover by serving the received connections and any that are handed over later.
+    void complete(Server server) throws IOException, InterruptedException {
+        if (predecessor.isEmpty()) return;
+        Predecessor before = predecessor.get();
+        before.confirmTakeover();
+        server.accept();
+        handedConnections.forEach(server.gateway()::adopt);
+        log.info(
+                "took over the connections of the previous process predecessor={} connections={} busy={}",
+                before.pid(),
+                handedConnections.size(),
+                busy);
+        print(ProcessHandle.current().pid() + " took over from " + before.pid()
+                + (busy == 0 ? "" : "; process " + before.pid() + " is finishing " + busy + " requests"));
+        handedConnections.clear();
+        before.inheritOutputs();
+        PredecessorSessionLeases staying = new PredecessorSessionLeases(server.agent());
+        Thread.ofPlatform()
+                .daemon()
+                .name("predecessor")
+                .start(() -> before.receiveRemaining(server.gateway()::adopt, staying::update));
+    }
+
+    public static void print(String line) {
+        System.out.println("carrel: " + line);
+    }
+}

@@ -1,0 +1,66 @@
+package org.carrel.server.users;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.carrel.cluster.trust.Role;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.StableHash;
+import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.RegisteredUser;
+import org.carrel.domain.user.UserId;
+
+/// Selects the users whose status this node checks at their identity providers. A user is checked while they may be
+/// signed in, or have a session or token. Each user is assigned to one reachable gateway, but two may check the same
+/// user while their views differ.
+/// @param tokens supplies the users who have a token
+public record ProviderLookupAssignment(
+        NodeName me, BooleanSupplier isGateway, Views views, Supplier<Set<UserId>> tokens, InstantSource time)
+        implements Supplier<Predicate<RegisteredUser>> {
+    /// The maximum lifetime of a sign-in, plus one hour because sign-in times are rounded down to the hour.
+    private static final Duration MAX_SIGN_IN_AGE = Duration.ofDays(7).plusHours(1);
+
+    @Override
+    public Predicate<RegisteredUser> get() {
+        if (!isGateway.getAsBoolean()) return _ -> false;
+        View view = views.current();
+        List<NodeName> gateways = Stream.concat(
+                        Stream.of(me),
+                        view.others().values().stream()
+                                .filter(ProviderLookupAssignment::isReachableGateway)
+                                .map(OtherNode::name))
+                .toList();
+        Set<Owner> active = new HashSet<>(tokens.get());
+        view.sessions().values().stream()
+                .filter(session -> session.state().isLive())
+                .forEach(session -> active.add(session.owner()));
+        Instant signedIn = time.instant().minus(MAX_SIGN_IN_AGE);
+        return user -> (user.seen().isAfter(signedIn) || active.contains(user.user()))
+                && me.equals(assignedGateway(user.user(), gateways));
+    }
+
+    static boolean isReachableGateway(OtherNode node) {
+        return node.state() != OtherNode.State.UNREACHABLE
+                && node.hint()
+                        .filter(hint -> hint.roles().contains(Role.GATEWAY.word()))
+                        .isPresent();
+    }
+
+    static NodeName assignedGateway(UserId user, List<NodeName> gateways) {
+        return gateways.stream()
+                .min(Comparator.comparingLong(
+                        gateway -> StableHash.of(List.of("lookup", user.value(), gateway.value()))))
+                .orElseThrow();
+    }
+}
