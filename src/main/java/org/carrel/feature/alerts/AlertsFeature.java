@@ -29,15 +29,13 @@ public final class AlertsFeature implements Feature {
     }
 
     private static List<Notifier.Channel> channels(Settings settings) throws IOException {
+        NotifySettings notify = settings.of(NotifySettings.SECTION);
         List<Notifier.Channel> channels = new ArrayList<>();
-        settings.of(NotifySettings.SECTION)
-                .webhook()
-                .ifPresent(address -> channels.add(
-                        new Webhook(address, settings.of(NotifySettings.SECTION).format())));
+        notify.webhook().ifPresent(address -> channels.add(new Webhook(address, notify.format())));
         if (settings.operations().mail().isEmpty()) return channels;
         Mailer mailer = Mailer.create(settings.operations().mail().get());
         // Use one channel per recipient, so that an invalid address does not block the others.
-        for (MailAddress to : settings.of(NotifySettings.SECTION).mail())
+        for (MailAddress to : notify.mail())
             channels.add(notification -> mailer.send(new Mail(to, notification.subject(), notification.text())));
         return channels;
     }

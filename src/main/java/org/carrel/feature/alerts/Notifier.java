@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
@@ -49,7 +48,7 @@ public final class Notifier implements AutoCloseable {
             for (NodeOutageDetector.Event event : detector.check(views.current(), time.instant()))
                 for (Channel channel : channels) send(channel, Notification.of(event));
             checkCount++;
-            TimeUnit.NANOSECONDS.sleep(interval.toNanos());
+            Thread.sleep(interval);
         }
     }
 
@@ -66,7 +65,7 @@ public final class Notifier implements AutoCloseable {
                         notification.node(),
                         attempt,
                         failed.toString());
-                TimeUnit.NANOSECONDS.sleep(interval.multipliedBy(attempt).toNanos());
+                Thread.sleep(interval.multipliedBy(attempt));
             }
     }
 

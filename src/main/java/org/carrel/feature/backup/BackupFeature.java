@@ -70,7 +70,7 @@ public final class BackupFeature implements Feature {
                 node.settings,
                 node.configuration.path(),
                 node.apps.configured,
-                Optional.of(node.apps.processLauncher.homes()),
+                node.apps.processLauncher.homes(),
                 node.extensions.require(LedgerSnapshots.class));
         node.extensions.provide(BackupService.class, node.closer.add(new NodeBackup(source)));
 
@@ -92,10 +92,7 @@ public final class BackupFeature implements Feature {
     }
 
     private static BackupScheduler.Plan plan(BackupSettings settings) {
-        return new BackupScheduler.Plan(
-                new BackupSchedule(settings.at(), settings.every(), ZoneId.systemDefault()),
-                settings.to(),
-                AgeRecipient.of(settings.recipient()),
-                settings.keep());
+        BackupSchedule times = new BackupSchedule(settings.at(), settings.every(), ZoneId.systemDefault());
+        return new BackupScheduler.Plan(times, settings.to(), AgeRecipient.of(settings.recipient()), settings.keep());
     }
 }

@@ -66,7 +66,7 @@ public final class CourseCapacityForecaster {
         List<Course> concurrent = concurrentCourses(course, meeting);
         List<Session> staying = remainingSessions(together(concurrent, course), meeting);
         Unplaced unplaced = simulate(course, concurrent, staying);
-        CourseRules rules = new CourseRules(courses, course, members(course), concurrent);
+        CourseRules rules = new CourseRules(courses.catalog(), course, members(course), concurrent);
         int places = Math.min(course.people() - unplaced.people(), rules.places());
         List<Finding> findings = new ArrayList<>(rules.findings());
         course.apps().stream()
@@ -137,15 +137,15 @@ public final class CourseCapacityForecaster {
     }
 
     private boolean mayLast(Session session, Instant until) {
-        return session.owner().is(Role.ITSELF)
-                || courses.catalog()
-                        .find(session.app())
-                        .flatMap(entry -> courses.catalog()
-                                .allowance(entry.app(), session.owner())
-                                .idle()
-                                .after())
-                        .filter(idle -> idle.compareTo(Duration.between(now, until)) < 0)
-                        .isEmpty();
+        if (session.owner().is(Role.ITSELF)) return true;
+        return courses.catalog()
+                .find(session.app())
+                .flatMap(entry -> courses.catalog()
+                        .allowance(entry.app(), session.owner())
+                        .idle()
+                        .after())
+                .filter(idle -> idle.compareTo(Duration.between(now, until)) < 0)
+                .isEmpty();
     }
 
     private record Unplaced(int people, List<PlacementRequest> sessions) {}

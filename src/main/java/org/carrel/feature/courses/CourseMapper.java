@@ -41,12 +41,10 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
     List<CourseInfo> infos(List<Course> selected) {
         CourseCapacityForecaster planner = new CourseCapacityForecaster(courses, views.current());
         Instant now = courses.time().instant();
+        Comparator<Course> byNextMeeting = Comparator.comparing(
+                it -> it.schedule().currentOrNext(now).map(Meeting::from).orElse(Instant.MAX));
         return selected.stream()
-                .sorted(Comparator.comparing((Course it) -> it.schedule()
-                                .currentOrNext(now)
-                                .map(Meeting::from)
-                                .orElse(Instant.MAX))
-                        .thenComparing(Course::title))
+                .sorted(byNextMeeting.thenComparing(Course::title))
                 .map(course -> new CourseInfo(
                         course.id(),
                         CourseRequest.of(course),
@@ -118,12 +116,8 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
     /// can be scheduled without this data.
     private Map<String, Long> averageMemoryByApp() throws InterruptedException {
         Instant now = courses.time().instant();
-        UsageQuery query = new UsageQuery(
-                UsageQuery.GroupBy.APP,
-                List.of(now.minus(USAGE_WINDOW), now),
-                false,
-                Optional.empty(),
-                Optional.empty());
+        List<Instant> period = List.of(now.minus(USAGE_WINDOW), now);
+        UsageQuery query = new UsageQuery(UsageQuery.GroupBy.APP, period, false, Optional.empty(), Optional.empty());
         try {
             return usage.report(query).lines().stream()
                     .filter(line -> line.sums().time().toMinutes() > 0

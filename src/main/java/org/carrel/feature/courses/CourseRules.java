@@ -30,7 +30,7 @@ final class CourseRules {
     private int places;
 
     /// @param concurrent the other courses that meet at the same time
-    CourseRules(Courses courses, Course course, List<Principal> members, List<Course> concurrent) {
+    CourseRules(AppCatalog catalog, Course course, List<Principal> members, List<Course> concurrent) {
         this.course = course;
         this.concurrent = concurrent;
         this.places = course.people();
@@ -38,10 +38,9 @@ final class CourseRules {
             if (members.stream().noneMatch(it -> it.groups().contains(group)))
                 findings.add(new Finding(Kind.EMPTY_GROUP, group, 0));
         for (AppId id : course.apps())
-            courses.catalog()
-                    .find(id)
+            catalog.find(id)
                     .ifPresentOrElse(
-                            entry -> check(entry, members, courses.catalog()),
+                            entry -> check(entry, members, catalog),
                             () -> exclude(course.people(), Kind.GONE, id.value(), 0));
     }
 

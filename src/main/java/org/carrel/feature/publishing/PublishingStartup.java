@@ -48,6 +48,7 @@ final class PublishingStartup implements Feature.Startup {
 
     private final NodeContext node;
     private final Settings settings;
+    private final PublishingRules rules;
     private final InstantSource time;
     private final PublishPeers others = new PublishPeers();
     private final PublishedAppStore store;
@@ -61,7 +62,7 @@ final class PublishingStartup implements Feature.Startup {
         this.node = node;
         settings = node.settings;
         time = node.time;
-        PublishingRules rules = settings.of(PublishingReader.SECTION);
+        rules = settings.of(PublishingReader.SECTION);
         Path kept = StateDirectory.PUBLISHING.in(settings);
         Path unpacked = StateDirectory.PUBLISHED.in(settings);
         this.store = store;
@@ -93,15 +94,8 @@ final class PublishingStartup implements Feature.Startup {
         Agent agent = sessions.agent;
         TrialStart trial = new TrialStart(catalog, agent::start, agent, time);
         trial.stopLeftoverTrials(agent.current());
-        BuildRunner builds = new BuildRunner(new BuildRunner.Parts(
-                settings.node().name(),
-                archives,
-                files,
-                toolchain,
-                trial,
-                others,
-                settings.of(PublishingReader.SECTION),
-                time));
+        BuildRunner builds = new BuildRunner(
+                new BuildRunner.Parts(settings.node().name(), archives, files, toolchain, trial, others, rules, time));
         node.extensions.provide(
                 PublishService.class, new LocalPublishService(archives, keeper, node.closer.add(builds)));
     }
@@ -128,24 +122,19 @@ final class PublishingStartup implements Feature.Startup {
             store.tidy(cluster.isGateway());
         });
         SynchronousAppStore shared = new SynchronousAppStore(store, others);
-        Deployments deployments = node.closer.add(new Deployments(new Deployments.Parts(
-                settings.node().name(),
-                runsSessions(),
-                shared,
-                archives,
-                settings.of(PublishingReader.SECTION),
-                time)));
+        Deployments deployments = node.closer.add(new Deployments(
+                new Deployments.Parts(settings.node().name(), runsSessions(), shared, archives, rules, time)));
         if (cluster.isGateway()) deployments.resume();
-        return new PublishedApps(new PublishedApps.Parts(
+        return new PublishedApps(
                 shared,
                 catalog,
                 archives,
                 toolchain,
                 deployments,
                 cluster.sessions,
-                new PublishedApps.Policy(settings.of(PublishingReader.SECTION), cluster::isGateway, isPathMode()),
+                new PublishedApps.Policy(rules, cluster::isGateway, isPathMode()),
                 node.audit,
-                time));
+                time);
     }
 
     private boolean runsSessions() {

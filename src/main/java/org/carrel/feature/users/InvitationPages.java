@@ -77,34 +77,29 @@ public record InvitationPages(PageResponses responses, Auth auth, Audit audit, U
 
     private Answer page(Request request, int status, String code, String typed, String reason) {
         return switch (invitations.find(code)) {
-            case Status.Valid(var user) ->
-                responses
-                        .writer()
-                        .page(
-                                request.head(),
-                                status,
-                                new InvitationFacts(
-                                        responses.title(),
-                                        code,
-                                        user.map(UserId::externalName).orElse(null),
-                                        typed.isEmpty() || typed.length() > 64 ? null : typed,
-                                        reason.isEmpty() ? null : reason));
+            case Status.Valid(var user) -> {
+                PageFacts facts = new InvitationFacts(
+                        responses.title(),
+                        code,
+                        user.map(UserId::externalName).orElse(null),
+                        typed.isEmpty() || typed.length() > 64 ? null : typed,
+                        reason.isEmpty() ? null : reason);
+                yield responses.writer().page(request.head(), status, facts);
+            }
             case Status.Invalid() ->
-                responses.refusal(
+                invalidLink(
                         request,
-                        410,
-                        "invitation",
-                        "This link is no longer valid",
                         "This invitation link has already been used or has expired. If you have"
                                 + " already set a password, sign in with it. Otherwise, ask for a new link.");
             case Status.Full(int places) ->
-                responses.refusal(
+                invalidLink(
                         request,
-                        410,
-                        "invitation",
-                        "This link is no longer valid",
                         "All " + places
                                 + " places on this invitation link are taken. Contact the person who sent you the link.");
         };
+    }
+
+    private Answer invalidLink(Request request, String reason) {
+        return responses.refusal(request, 410, "invitation", "This link is no longer valid", reason);
     }
 }

@@ -5,20 +5,18 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.carrel.auth.Account;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.feature.users.InvitationBatchMailer.Delivery;
 import org.carrel.feature.users.InvitationBatchMailer.Email;
@@ -98,13 +96,10 @@ public record RosterResources(
     }
 
     private Set<String> knownGroups() {
-        return Stream.concat(
-                        users.service().principals(users.fileAccounts().get()).stream()
-                                .map(Principal::groups),
-                        catalog.entries().stream()
-                                .map(entry -> entry.app().audience().groups()))
-                .flatMap(Set::stream)
-                .collect(Collectors.toSet());
+        Set<String> groups = new HashSet<>();
+        users.service().principals(users.fileAccounts().get()).forEach(user -> groups.addAll(user.groups()));
+        catalog.entries().forEach(entry -> groups.addAll(entry.app().audience().groups()));
+        return groups;
     }
 
     private record Link(RegisteredUser user, String url, Instant expires) {}
@@ -183,11 +178,8 @@ public record RosterResources(
     }
 
     private void recordAudit(ApiCall apiCall, Step step) {
-        if (step.changesUser())
-            recordAudit(
-                    apiCall,
-                    step,
-                    step.what() == Action.NEW ? Audit.EventType.USER_ADDED : Audit.EventType.USER_CHANGED);
+        if (step.what() == Action.NEW) recordAudit(apiCall, step, Audit.EventType.USER_ADDED);
+        if (step.what() == Action.CHANGED) recordAudit(apiCall, step, Audit.EventType.USER_CHANGED);
         if (step.what() != Action.NEW && invitee(step).isPresent())
             recordAudit(apiCall, step, Audit.EventType.USER_INVITED);
     }

@@ -55,7 +55,6 @@ import picocli.CommandLine.Parameters;
             "For help on a command, run: carrel user COMMAND --help"
         })
 public final class UserCommand extends CommandWithSubcommands {
-
     private static String path(String user) throws CommandException {
         if (!user.matches("[a-z0-9_][a-z0-9_.@-]{0,63}"))
             throw new CommandException(
@@ -67,16 +66,10 @@ public final class UserCommand extends CommandWithSubcommands {
 
     /// Reads a new password. On a terminal, the user must type it twice. From a pipe, it is read once.
     private static String promptNewPassword(CommandEnvironment environment, String account) throws CommandException {
-        String password = environment
-                .promptSecret()
-                .apply("New password for " + account + ": ")
-                .orElse("");
+        var prompt = environment.promptSecret();
+        String password = prompt.apply("New password for " + account + ": ").orElse("");
         boolean isSame = !environment.terminal()
-                || environment
-                        .promptSecret()
-                        .apply("Confirm new password: ")
-                        .orElse("")
-                        .equals(password);
+                || prompt.apply("Confirm new password: ").orElse("").equals(password);
         if (!isSame) throw new CommandException(ExitCode.USAGE, "The passwords do not match. Nothing was changed.");
         return password;
     }
@@ -86,7 +79,6 @@ public final class UserCommand extends CommandWithSubcommands {
             description = "List all users, including disabled users.",
             footer = {"", "Example:", "  carrel user list"})
     static final class Listing extends ApiCommand {
-
         @Override
         public Integer call() throws IOException {
             List<UserInfo> users = client().list(ApiProtocol.USERS, UserInfo.class);
@@ -112,7 +104,6 @@ public final class UserCommand extends CommandWithSubcommands {
 
     /// The base class of the subcommands that modify users and therefore require the caller's password.
     abstract static class Change extends ConsoleCommand {
-
         @Mixin
         PasswordAuthOptions server = new PasswordAuthOptions();
 
@@ -342,7 +333,6 @@ public final class UserCommand extends CommandWithSubcommands {
                     + " tokens and running app sessions are not affected.",
             footer = {"", "Example:", "  carrel user sign-out ada"})
     static final class SignOut extends SingleUserChange {
-
         @Override
         public Integer call() throws IOException, CommandException {
             String path = path(user) + "/sign-out";
@@ -360,7 +350,6 @@ public final class UserCommand extends CommandWithSubcommands {
             description = "Disable a user immediately. The user's app sessions keep running.",
             footer = {"", "Example:", "  carrel user disable ada"})
     static final class Disable extends SingleUserChange {
-
         @Override
         public Integer call() throws IOException, CommandException {
             String path = path(user) + "/disable";
@@ -376,7 +365,6 @@ public final class UserCommand extends CommandWithSubcommands {
             description = "Enable a disabled user.",
             footer = {"", "Example:", "  carrel user enable ada"})
     static final class Enable extends SingleUserChange {
-
         @Override
         public Integer call() throws IOException, CommandException {
             String path = path(user) + "/enable";

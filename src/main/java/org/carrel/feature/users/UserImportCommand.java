@@ -11,14 +11,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.carrel.cli.CommandException;
-import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.users.roster.RosterInfo;
 import org.carrel.feature.users.roster.RosterLine;
 import org.carrel.web.api.ApiClient;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,11 +34,8 @@ import picocli.CommandLine.Parameters;
             "  carrel user import class.csv --group stats",
             "  carrel user import class.csv --yes --csv > links.csv"
         })
-final class UserImportCommand extends ConsoleCommand {
+final class UserImportCommand extends UserCommand.Change {
     private static final int MAX_FILE_BYTES = 1 << 20;
-
-    @Mixin
-    PasswordAuthOptions server = new PasswordAuthOptions();
 
     @Parameters(index = "0", paramLabel = "FILE", description = "Class list (CSV) or users file to import.")
     Path file = Path.of("");
@@ -66,7 +61,7 @@ final class UserImportCommand extends ConsoleCommand {
     @Override
     public Integer call() throws IOException, CommandException {
         byte[] content = read(file);
-        return server.send(environment(), true, client -> previewAndImport(client, content));
+        return send(client -> previewAndImport(client, content));
     }
 
     private int previewAndImport(ApiClient client, byte[] content) throws IOException, CommandException {

@@ -7,10 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.cli.CommandException;
-import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel user links`, which prints invitation links for users who have no password yet.
@@ -21,11 +19,7 @@ import picocli.CommandLine.Option;
             "Administrators are left out. Earlier links stay valid."
         },
         footer = {"", "Example:", "  carrel user links --group stats --csv > links.csv"})
-final class UserLinksCommand extends ConsoleCommand {
-
-    @Mixin
-    PasswordAuthOptions server = new PasswordAuthOptions();
-
+final class UserLinksCommand extends UserCommand.Change {
     @Option(names = "--group", paramLabel = "GROUP", description = "Include only the members of this group.")
     Optional<String> group = Optional.empty();
 
@@ -38,10 +32,8 @@ final class UserLinksCommand extends ConsoleCommand {
     public Integer call() throws IOException, CommandException {
         String query = group.map(name -> "?group=" + URLEncoder.encode(name, StandardCharsets.UTF_8))
                 .orElse("");
-        Response response = server.send(
-                environment(),
-                true,
-                client -> client.post(UserResources.INVITATION_LINKS + query, Map.of(), Response.class));
+        Response response =
+                send(client -> client.post(UserResources.INVITATION_LINKS + query, Map.of(), Response.class));
         if (server.options.json) printJson(response);
         else
             InvitationLink.print(

@@ -69,16 +69,7 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
                                 "Set a user's password. The user is signed out"
                                         + " wherever they signed in with the old password")
                         .requestBody(PasswordRequest.class)
-                        .handledBy(call -> applyChange(
-                                call,
-                                (user, it) -> users.service()
-                                        .setPassword(
-                                                user,
-                                                hash(
-                                                        it,
-                                                        user,
-                                                        it.body(PasswordRequest.class)
-                                                                .password())))),
+                        .handledBy(call -> applyChange(call, this::changePassword)),
                 changeRoute(
                                 "disable",
                                 "disableUser",
@@ -182,9 +173,8 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
                 groups(apiCall, Optional.ofNullable(request.groups()).orElse(List.of()));
         RegisteredUser added = requireSuccess(apiCall, users.service().add(user, password, groups));
         recordAudit(apiCall, EventType.USER_ADDED, user, groups);
-        return ApiCall.json(
-                201,
-                password.isPresent() ? new UserInvitation(info(added), null, null) : createInvitation(apiCall, added));
+        if (password.isEmpty()) return ApiCall.json(201, createInvitation(apiCall, added));
+        return ApiCall.json(201, new UserInvitation(info(added), null, null));
     }
 
     private Answer applyChange(ApiCall apiCall, Change change) throws IOException, InterruptedException {
@@ -203,6 +193,11 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
         groups.addAll(groups(apiCall, Optional.ofNullable(request.add()).orElse(List.of())));
         groups.removeAll(groups(apiCall, Optional.ofNullable(request.remove()).orElse(List.of())));
         return users.service().setGroups(user, groups(apiCall, List.copyOf(groups)));
+    }
+
+    private Outcome changePassword(UserId user, ApiCall apiCall) throws IOException, InterruptedException {
+        String password = apiCall.body(PasswordRequest.class).password();
+        return users.service().setPassword(user, hash(apiCall, user, password));
     }
 
     private Answer remove(ApiCall apiCall) throws IOException, InterruptedException {
@@ -265,10 +260,8 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
         try {
             Invitation invitation = users.invitations().createForGroup(group, request.places(), lifetime);
             recordAudit(apiCall, EventType.USER_INVITED, "", Set.of(group));
-            return ApiCall.json(
-                    201,
-                    new OpenInvitation(
-                            linkBuilder.build(invitation, apiCall), group, request.places(), invitation.expires()));
+            String link = linkBuilder.build(invitation, apiCall);
+            return ApiCall.json(201, new OpenInvitation(link, group, request.places(), invitation.expires()));
         } catch (IllegalArgumentException wrong) {
             throw apiCall.refuse(400, String.valueOf(wrong.getMessage()));
         }
@@ -334,15 +327,8 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
     }
 
     private UserInfo info(Account account) {
-        return new UserInfo(
-                account.user().value(),
-                account.groups().stream().sorted().toList(),
-                "file",
-                "active",
-                null,
-                null,
-                null,
-                null);
+        List<String> groups = account.groups().stream().sorted().toList();
+        return new UserInfo(account.user().value(), groups, "file", "active", null, null, null, null);
     }
 
     private static String stateOf(RegisteredUser user) {

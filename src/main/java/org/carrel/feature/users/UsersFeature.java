@@ -1,6 +1,7 @@
 package org.carrel.feature.users;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.carrel.auth.Auth;
 import org.carrel.auth.identity.RightsByName;
 import org.carrel.cli.CommandGroup;
@@ -23,12 +24,9 @@ public final class UsersFeature implements Feature {
     public Startup open(NodeContext node) {
         UserServices core = node.users;
         Auth auth = core.auth;
-        UserInvitations invitations = new UserInvitations(
-                auth.signer(),
-                core.administration,
-                auth.groupInvitations(),
-                name -> hasRightsByName(node, name),
-                node.time);
+        Predicate<UserId> hasRights = name -> hasRightsByName(node, name);
+        UserInvitations invitations =
+                new UserInvitations(auth.signer(), core.administration, auth.groupInvitations(), hasRights, node.time);
         return running -> {
             UserAdministration users = new UserAdministration(
                     core.administration,

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import javax.crypto.Cipher;
 import org.carrel.base.RandomBytes;
 
@@ -23,7 +22,6 @@ public final class AgeOutputStream extends OutputStream {
     /// @param output the destination, which is closed when this stream is closed
     public AgeOutputStream(OutputStream output, AgeRecipient recipient) throws IOException {
         this.output = output;
-        SecureRandom random = new SecureRandom();
         byte[] fileKey = RandomBytes.next(FILE_KEY_BYTES);
         byte[] nonce = RandomBytes.next(AgeChunkCipher.NONCE_BYTES);
         AgeStanza stanza = recipient.wrap(fileKey);

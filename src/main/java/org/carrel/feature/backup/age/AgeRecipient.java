@@ -50,12 +50,8 @@ public sealed interface AgeRecipient {
     }
 
     static byte[] deriveKey(char[] passphrase, byte[] salt, int logN) {
-        return SCrypt.generate(
-                new String(passphrase).getBytes(StandardCharsets.UTF_8),
-                AgeCrypto.concat(SCRYPT_LABEL.getBytes(StandardCharsets.US_ASCII), salt),
-                1 << logN,
-                8,
-                1,
-                32);
+        byte[] secret = new String(passphrase).getBytes(StandardCharsets.UTF_8);
+        byte[] labeledSalt = AgeCrypto.concat(SCRYPT_LABEL.getBytes(StandardCharsets.US_ASCII), salt);
+        return SCrypt.generate(secret, labeledSalt, 1 << logN, 8, 1, 32);
     }
 }

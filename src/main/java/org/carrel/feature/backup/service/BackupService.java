@@ -2,6 +2,7 @@ package org.carrel.feature.backup.service;
 
 import java.io.IOException;
 import java.util.List;
+import org.carrel.base.json.RequiredFields;
 
 /// Provides one node's data for a backup, either locally or over a peer connection. Every method may block.
 ///
@@ -32,6 +33,7 @@ public interface BackupService {
     /// @param state the absolute path of the node's state directory
     /// @param sharedHomes whether homes are on a shared file system, so that only one node needs to provide them
     /// @param parts the names of the parts, which consist of letters, digits and `/ . _ @ -`
+    @RequiredFields
     record Content(String version, String settings, String state, boolean sharedHomes, List<String> parts) {
         public Content {
             parts = List.copyOf(parts);
@@ -42,6 +44,7 @@ public interface BackupService {
     /// @param last whether this is the last piece
     /// @param sum the hex SHA-256 of the whole part in the last piece, otherwise empty
     /// @param missing in the last piece, one message for each item that could not be read
+    @RequiredFields
     record Piece(byte[] bytes, boolean last, String sum, List<String> missing) {
         public Piece {
             missing = List.copyOf(missing);

@@ -40,7 +40,11 @@ import org.carrel.feature.backup.service.BackupService.Content;
 
 /// Collects the parts of all nodes into one unencrypted archive. A node or part that fails is reported, and the backup
 /// continues with the others.
-public final class ClusterBackup implements BackupScheduler.Writer {
+/// @param locations used to report the users whose homes are missing
+/// @param key       empty if this node is not in a cluster
+public record ClusterBackup(
+        Views views, Nodes nodes, Supplier<HomeLocations> locations, Optional<KeyPart> key, InstantSource time)
+        implements BackupScheduler.Writer {
     /// The maximum number of messages about missing parts and, separately, about missing files. The limit keeps
     /// `end.json` within the size that `BackupArchive` reads.
     static final int MAX_MISSING = 1_000;
@@ -49,23 +53,6 @@ public final class ClusterBackup implements BackupScheduler.Writer {
     /// A node's remaining parts are skipped after it has failed to respond this many times in a row, because each
     /// failed part can take minutes.
     private static final int MAX_UNANSWERED = 3;
-
-    private final Views views;
-    private final Nodes nodes;
-    private final Supplier<HomeLocations> locations;
-    private final Optional<KeyPart> key;
-    private final InstantSource time;
-
-    /// @param locations used to report the users whose homes are missing
-    /// @param key       empty if this node is not in a cluster
-    public ClusterBackup(
-            Views views, Nodes nodes, Supplier<HomeLocations> locations, Optional<KeyPart> key, InstantSource time) {
-        this.views = views;
-        this.nodes = nodes;
-        this.locations = locations;
-        this.key = key;
-        this.time = time;
-    }
 
     @Override
     public BackupOutcome write(OutputStream to) throws IOException, InterruptedException {
@@ -288,11 +275,8 @@ public final class ClusterBackup implements BackupScheduler.Writer {
     }
 
     private static Content withoutHomes(Content content) {
-        return new Content(
-                content.version(),
-                content.settings(),
-                content.state(),
-                true,
-                content.parts().stream().filter(part -> !PartNames.isHome(part)).toList());
+        List<String> parts =
+                content.parts().stream().filter(part -> !PartNames.isHome(part)).toList();
+        return new Content(content.version(), content.settings(), content.state(), true, parts);
     }
 }

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.carrel.base.ProgramVersion;
 import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
@@ -17,32 +16,15 @@ import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.host.StateDirectory;
 
 /// Provides this node's parts of a backup. `NodeRestore` puts the parts back.
-public final class NodeBackupSource implements NodeBackup.Source {
-    private final Settings settings;
-    private final Path settingsFile;
-    private final LiveAppCatalog catalog;
-    private final Optional<HomeFiles> homes;
-    private final LedgerSnapshots ledger;
-
-    public NodeBackupSource(
-            Settings settings,
-            Path settingsFile,
-            LiveAppCatalog catalog,
-            Optional<HomeFiles> homes,
-            LedgerSnapshots ledger) {
-        this.settings = settings;
-        this.settingsFile = settingsFile;
-        this.catalog = catalog;
-        this.homes = homes;
-        this.ledger = ledger;
-    }
-
+public record NodeBackupSource(
+        Settings settings, Path settingsFile, LiveAppCatalog catalog, HomeFiles homes, LedgerSnapshots ledger)
+        implements NodeBackup.Source {
     @Override
     public Content content() throws IOException {
         List<String> parts = new ArrayList<>(List.of(PartNames.FILES, PartNames.LEDGER));
-        if (homes.isPresent())
-            for (Owner owner : homes.get().present())
-                if (isBackedUp(owner) && parts.size() < BackupService.MAX_PARTS) parts.add(PartNames.home(owner));
+
+        for (Owner owner : homes.present())
+            if (isBackedUp(owner) && parts.size() < BackupService.MAX_PARTS) parts.add(PartNames.home(owner));
         return new Content(
                 ProgramVersion.current().number(),
                 settingsFile.toString(),
@@ -61,11 +43,10 @@ public final class NodeBackupSource implements NodeBackup.Source {
     public BackupPart part(String name) throws IOException {
         if (name.equals(PartNames.FILES)) return this::writeFiles;
         if (name.equals(PartNames.LEDGER)) return this::writeLedger;
-        if (!PartNames.isHome(name) || homes.isEmpty())
-            throw new IOException("the backup of this node has no part named " + name);
-        HomeFiles files = homes.get();
+        if (!PartNames.isHome(name)) throw new IOException("the backup of this node has no part named " + name);
+
         Owner owner = PartNames.ownerOf(name).orElseThrow();
-        return to -> files.packInUse(owner, to).stream()
+        return to -> homes.packInUse(owner, to).stream()
                 .map(message -> "could not read a file in the home directory of " + owner + ": " + message)
                 .toList();
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
@@ -172,12 +173,8 @@ public final class NodeRestore implements AutoCloseable {
         if (keepSettings) kept.add(Path.of(node.settings()));
         kept.removeIf(Files::notExists);
         Set<Integer> trusted = trustedUids(state);
-        restoredFiles = new FilesRestore(
-                        path -> kept.stream().anyMatch(path::startsWith),
-                        suffix,
-                        Privileges.isRoot(),
-                        trusted::contains)
-                .restore(from);
+        Predicate<Path> isKept = path -> kept.stream().anyMatch(path::startsWith);
+        restoredFiles = new FilesRestore(isKept, suffix, Privileges.isRoot(), trusted::contains).restore(from);
         settings = load();
         Path ledger = StateDirectory.LEDGER.in(settings);
         if (!hasSessions) storedLedger.moveLedger(ledger, ledger.resolve("ledger" + suffix));

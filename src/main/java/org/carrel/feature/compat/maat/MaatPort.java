@@ -32,7 +32,7 @@ import org.carrel.session.access.Pages;
 
 /// A separate listener for Maât load balancers. It has a single handler, and no sessions, cookies or users. Open it
 /// before the main gateway, so that a hot restart releases the port before the new process needs it.
-public final class MaatPort implements AutoCloseable {
+public final class MaatPort {
     /// The limits are low, because there are few load balancers, they reuse connections, and each response is one
     /// line.
     private static final int MAX_CONNECTIONS = 256;
@@ -40,13 +40,9 @@ public final class MaatPort implements AutoCloseable {
     private static final int MAX_CONCURRENT_REQUESTS = 32;
     private static final int HEAD_BYTES = 4 << 10;
 
-    private final Gateway listener;
+    private MaatPort() {}
 
-    private MaatPort(Gateway listener) {
-        this.listener = listener;
-    }
-
-    public static MaatPort open(
+    public static Gateway open(
             MaatSettings settings, Supplier<Addresses> addresses, OsMonitor watch, Metrics metrics, InstantSource time)
             throws IOException {
         MaatApi api = new MaatApi(
@@ -57,38 +53,27 @@ public final class MaatPort implements AutoCloseable {
         registerMetrics(api, metrics);
         GatewaySettings defaults = GatewaySettings.on(new InetSocketAddress(
                 settings.listen().address(), settings.listen().port()));
-        Gateway listener = Gateway.listen(
-                new GatewaySettings(
-                        defaults.listen(),
-                        limits(),
-                        Duration.ofSeconds(1),
-                        List.of(),
-                        Optional.empty(),
-                        1,
-                        defaults.nativeEpoll(),
-                        Optional.empty()),
-                addresses,
-                NO_IDENTITIES,
-                EMPTY_VIEWS,
-                _ -> new Admission.Verdict.Absent(),
-                pages(api),
-                GatewayMetrics.NONE);
-        return new MaatPort(listener);
+        GatewaySettings listener = new GatewaySettings(
+                defaults.listen(),
+                limits(),
+                Duration.ofSeconds(1),
+                List.of(),
+                Optional.empty(),
+                1,
+                defaults.nativeEpoll(),
+                Optional.empty());
+        Admission noSessions = _ -> new Admission.Verdict.Absent();
+        return Gateway.listen(
+                listener, addresses, NO_IDENTITIES, EMPTY_VIEWS, noSessions, pages(api), GatewayMetrics.NONE);
     }
 
     private static GatewayLimits limits() {
         GatewayLimits.Sizes sizes = GatewayLimits.Sizes.DEFAULT;
-        GatewayLimits.Counts counts = GatewayLimits.Counts.DEFAULT;
+        int requestsPerConnection = GatewayLimits.Counts.DEFAULT.requestsPerConnection();
         return new GatewayLimits(
                 new GatewayLimits.Sizes(HEAD_BYTES, sizes.headFields(), 0, sizes.frameBytes()),
                 new GatewayLimits.Counts(
-                        MAX_CONNECTIONS,
-                        MAX_CONNECTIONS,
-                        counts.requestsPerConnection(),
-                        MAX_CONCURRENT_REQUESTS,
-                        0,
-                        1,
-                        0),
+                        MAX_CONNECTIONS, MAX_CONNECTIONS, requestsPerConnection, MAX_CONCURRENT_REQUESTS, 0, 1, 0),
                 GatewayLimits.Timeouts.DEFAULT);
     }
 
@@ -99,16 +84,9 @@ public final class MaatPort implements AutoCloseable {
                         "Number of times that a load balancer asked this node to accept a user, by response",
                         Map.of("answer", answer),
                         count::sum));
-        metrics.counter(
-                "carrel.maat.refused",
-                "Number of load balancer requests that were rejected",
-                Map.of("reason", "address"),
-                api::forbiddenCount);
-        metrics.counter(
-                "carrel.maat.refused",
-                "Number of load balancer requests that were rejected",
-                Map.of("reason", "rate"),
-                api::rateLimitedCount);
+        String refusedHelp = "Number of load balancer requests that were rejected";
+        metrics.counter("carrel.maat.refused", refusedHelp, Map.of("reason", "address"), api::forbiddenCount);
+        metrics.counter("carrel.maat.refused", refusedHelp, Map.of("reason", "rate"), api::rateLimitedCount);
         metrics.gauge(
                 "carrel.maat.waiting",
                 "Number of users who came through a load balancer and are waiting for their process to start",
@@ -163,9 +141,4 @@ public final class MaatPort implements AutoCloseable {
             return new BufferedFeed<>(() -> {});
         }
     };
-
-    @Override
-    public void close() {
-        listener.close();
-    }
 }

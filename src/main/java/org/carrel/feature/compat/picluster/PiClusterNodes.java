@@ -17,18 +17,10 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner.Role;
 
 /// Lists the reachable nodes and their services for the Raspberry Pi cluster compatibility API.
-public final class PiClusterNodes {
+/// @param address supplies the address at which other nodes reach this node
+public record PiClusterNodes(Views views, Supplier<String> address) {
     static final String SERVICE_KEY_PREFIX = "works.";
     static final String ON = "on";
-
-    private final Views views;
-    private final Supplier<String> ownAddress;
-
-    /// @param ownAddress supplies the address at which other nodes reach this node
-    public PiClusterNodes(Views views, Supplier<String> ownAddress) {
-        this.views = views;
-        this.ownAddress = ownAddress;
-    }
 
     /// A reachable node.
     /// @param services the names of the node's services, in alphabetical order
@@ -52,7 +44,7 @@ public final class PiClusterNodes {
     }
 
     String ownAddress() {
-        return ownAddress.get();
+        return address.get();
     }
 
     /// Returns the names of this node's services.

@@ -1,6 +1,5 @@
 package org.carrel.feature.compat.shinyproxy;
 
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.util.List;
 import java.util.Map;
 import org.carrel.domain.route.Addresses;
@@ -14,18 +13,6 @@ import org.jspecify.annotations.Nullable;
 ///     is up
 /// @param containers always empty, because this API does not reveal how a session is run
 /// @param targetId the ID for `/api/route/<targetId>/`, which equals `id`
-@JsonPropertyOrder({
-    "id",
-    "status",
-    "startupTimestamp",
-    "createdTimestamp",
-    "userId",
-    "specId",
-    "displayName",
-    "containers",
-    "targetId",
-    "runtimeValues"
-})
 record ShinyProxySession(
         String id,
         String status,

@@ -87,10 +87,8 @@ final class BuildJobMonitor {
         for (int count = output.read(bytes); count > 0; count = output.read(bytes)) {
             printed += count;
             if (printed > MAX_OUTPUT_BYTES)
-                throw new PublishRefusal(
-                        400,
-                        description + " printed more than " + (MAX_OUTPUT_BYTES >> 20)
-                                + " MiB of output; reduce the output and publish again");
+                throw PublishRefusal.badRequest(description + " printed more than " + (MAX_OUTPUT_BYTES >> 20)
+                        + " MiB of output; reduce the output and publish again");
             for (int i = 0; i < count; i++)
                 if (bytes[i] == '\n' || bytes[i] == '\r') endLine();
                 else if (line.size() < MAX_LINE_BYTES) line.write(bytes[i]);
@@ -115,8 +113,7 @@ final class BuildJobMonitor {
     }
 
     private PublishRefusal limitExceeded(String bound, String setting) {
-        return new PublishRefusal(
-                400,
+        return PublishRefusal.badRequest(
                 description + " exceeded " + bound + "; ask an administrator to raise publishing." + setting
                         + ". Packages that are already installed are kept");
     }

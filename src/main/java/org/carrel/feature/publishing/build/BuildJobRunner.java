@@ -37,7 +37,6 @@ record BuildJobRunner(
         BuildContext context,
         PublishingRules rules,
         InstantSource time) {
-
     /// A job's disk limit as a multiple of `publishing.size`. Downloaded, unpacked, compiled and installed files
     /// all exist at the same time.
     private static final int DISK_FACTOR = 4;
@@ -45,6 +44,10 @@ record BuildJobRunner(
 
     ReleaseFiles files() {
         return context.files();
+    }
+
+    BundleFiles filesOf(Digest archive) throws IOException {
+        return new BundleFiles(files().tree(archive));
     }
 
     BuildLog log() {
@@ -67,6 +70,15 @@ record BuildJobRunner(
             return files().storeOutput(outputFile);
         } finally {
             files().discardOutput(outputFile);
+        }
+    }
+
+    /// Runs a step for which the build has no alternative, so that its failure ends the build.
+    Digest runRequired(BuildStep step) throws IOException, PublishRefusal, InterruptedException {
+        try {
+            return run(step);
+        } catch (JobFailure failed) {
+            throw failed.refusal();
         }
     }
 
@@ -98,15 +110,9 @@ record BuildJobRunner(
                 step.program(),
                 directory.scripts().resolve(step.script()).toString()));
         arguments.addAll(step.arguments());
-        LaunchSpec spec = new LaunchSpec(
-                id,
-                new Visitor(id.value()),
-                arguments,
-                environment,
-                "",
-                endpoint,
-                Map.of(),
-                new ResourceLimits(CPU_SHARE, 0, rules.buildMemoryBytes()));
+        ResourceLimits limits = new ResourceLimits(CPU_SHARE, 0, rules.buildMemoryBytes());
+        LaunchSpec spec =
+                new LaunchSpec(id, new Visitor(id.value()), arguments, environment, "", endpoint, Map.of(), limits);
         return PrivateEnvironment.wrap(
                 spec, step.hasSecrets() ? Published.withDefaults(context.secrets()) : Map.of(), jobDirectory);
     }

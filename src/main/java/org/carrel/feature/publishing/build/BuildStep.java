@@ -23,7 +23,6 @@ record BuildStep(
         Optional<Digest> bundle,
         String only,
         boolean hasSecrets) {
-
     static BuildStep of(String description, String program, String script, String... arguments) {
         return new BuildStep(
                 description, program, script, List.of(arguments), Map.of(), List.of(), Optional.empty(), "", false);
@@ -38,16 +37,8 @@ record BuildStep(
     }
 
     BuildStep withBundle(Digest archive, String files) {
-        return new BuildStep(
-                description,
-                program,
-                script,
-                arguments,
-                environment,
-                packages,
-                Optional.of(archive),
-                files,
-                hasSecrets);
+        Optional<Digest> source = Optional.of(archive);
+        return new BuildStep(description, program, script, arguments, environment, packages, source, files, hasSecrets);
     }
 
     BuildStep withSecrets() {

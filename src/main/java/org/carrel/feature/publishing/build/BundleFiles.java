@@ -60,8 +60,7 @@ record BundleFiles(Path root) {
                 mode.hasModuleEntry() && name.length() <= MAX_NAME_LENGTH && name.matches("(?U)\\w[\\w./:-]*");
         if (has(name) || isModule) return name;
         if (!name.isEmpty())
-            throw new PublishRefusal(
-                    400,
+            throw PublishRefusal.badRequest(
                     "manifest.json specifies " + name + " as the main file, but the bundle does not contain"
                             + " that file; add the file and publish again");
         List<String> existing;
@@ -76,8 +75,7 @@ record BundleFiles(Path root) {
                         Pattern.compile("(?i)" + pattern.replace(".", "\\.").replace("*", "[^._].*")))
                 .flatMap(pattern -> existing.stream().filter(pattern.asMatchPredicate()))
                 .findFirst()
-                .orElseThrow(() -> new PublishRefusal(
-                        400,
+                .orElseThrow(() -> PublishRefusal.badRequest(
                         "the bundle has no main file; add one of these: " + String.join(", ", mode.defaultEntries())));
     }
 }

@@ -49,12 +49,8 @@ record ClientManifest(
                     VersionRequirement.of(
                             text(all.at("/python/version")), text(all.at("/environment/python/requires"))));
         String list = text(all.at("/python/package_manager/package_file"));
-        return new ClientManifest(
-                mode,
-                tools,
-                entry(mode, all.path("metadata")),
-                list.isEmpty() ? "requirements.txt" : list,
-                all.path("packages"));
+        String requirements = list.isEmpty() ? "requirements.txt" : list;
+        return new ClientManifest(mode, tools, entry(mode, all.path("metadata")), requirements, all.path("packages"));
     }
 
     private static String entry(PublishedKind mode, JsonNode metadata) {
@@ -74,7 +70,7 @@ record ClientManifest(
         } catch (IOException _) {
             // The error is reported below.
         }
-        throw new PublishRefusal(400, name + " is not a valid JSON object; regenerate the file and publish again");
+        throw PublishRefusal.badRequest(name + " is not a valid JSON object; regenerate the file and publish again");
     }
 
     /// Returns the trimmed string, or an empty string if the value is not a string.

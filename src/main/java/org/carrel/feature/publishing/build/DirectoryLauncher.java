@@ -107,9 +107,7 @@ public final class DirectoryLauncher implements FrameworkLauncher {
                         .thenComparing(PythonPreference.of(tool, manifest, files)));
         List<String> missing = chosen.missing(required);
         if (missing.isEmpty()) return chosen.program();
-        throw new PublishRefusal(
-                400,
-                tool + " on this node is missing " + String.join(", ", missing) + "; run: "
-                        + InstallAdvice.ofThisMachine().command(chosen, missing, files));
+        throw PublishRefusal.badRequest(tool + " on this node is missing " + String.join(", ", missing) + "; run: "
+                + InstallAdvice.ofThisMachine().command(chosen, missing, files));
     }
 }

@@ -9,6 +9,6 @@ final class JobFailure extends Exception {
     }
 
     PublishRefusal refusal() {
-        return new PublishRefusal(400, String.valueOf(getMessage()));
+        return PublishRefusal.badRequest(String.valueOf(getMessage()));
     }
 }

@@ -28,21 +28,19 @@ public final class LocalToolchain implements Toolchain {
 
     private final LocalLauncher launcher;
     private final BackgroundWorkloads errands;
-    private final MachineTools machine;
+    private final MachineTools machine = MachineTools.ofThisMachine();
     private final ToolDirectory directory;
     private final PublishingRules rules;
     private final InstantSource time;
 
-    LocalToolchain(
+    private LocalToolchain(
             LocalLauncher launcher,
             BackgroundWorkloads errands,
-            MachineTools machine,
             Path published,
             PublishingRules rules,
             InstantSource time) {
         this.launcher = launcher;
         this.errands = errands;
-        this.machine = machine;
         this.directory = new ToolDirectory(published);
         this.rules = rules;
         this.time = time;
@@ -55,13 +53,7 @@ public final class LocalToolchain implements Toolchain {
     public static LocalToolchain open(
             LocalLauncher launcher, Path jobDirectory, Path published, PublishingRules rules, InstantSource time)
             throws IOException {
-        return new LocalToolchain(
-                launcher,
-                BackgroundWorkloads.open(launcher, jobDirectory),
-                MachineTools.ofThisMachine(),
-                published,
-                rules,
-                time);
+        return new LocalToolchain(launcher, BackgroundWorkloads.open(launcher, jobDirectory), published, rules, time);
     }
 
     @Override
@@ -154,11 +146,9 @@ public final class LocalToolchain implements Toolchain {
                 .map(it -> it.name().replace(PythonPackages.PREFIX, ""))
                 .toList());
         if (lacking.isEmpty()) return;
-        throw new PublishRefusal(
-                400,
-                tool.tool() + " on this node is missing " + String.join(", ", lacking)
-                        + ", which the app was built with; "
-                        + InstallAdvice.ofThisMachine().instruction(tool, lacking));
+        throw PublishRefusal.badRequest(tool.tool() + " on this node is missing " + String.join(", ", lacking)
+                + ", which the app was built with; "
+                + InstallAdvice.ofThisMachine().instruction(tool, lacking));
     }
 
     @Override

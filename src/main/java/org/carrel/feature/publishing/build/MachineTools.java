@@ -45,8 +45,8 @@ final class MachineTools {
 
     void require(String program) throws PublishRefusal {
         if (path.stream().noneMatch(directory -> Files.isExecutable(directory.resolve(program))))
-            throw new PublishRefusal(
-                    400, program + " is not installed; ask an administrator to run: apt-get install " + program);
+            throw PublishRefusal.badRequest(
+                    program + " is not installed; ask an administrator to run: apt-get install " + program);
     }
 
     /// @throws PublishRefusal if no version is suitable; the message lists the installed versions
@@ -70,7 +70,7 @@ final class MachineTools {
                         .takeWhile(version -> order.compare(version, ranked.getFirst()) == 0)
                         .toList())
                 .map(chosen -> all.get(versions.indexOf(chosen)))
-                .orElseThrow(() -> new PublishRefusal(400, tool.missingVersionMessage(wanted, versions)));
+                .orElseThrow(() -> PublishRefusal.badRequest(tool.missingVersionMessage(wanted, versions)));
     }
 
     private List<InstalledTool> all(Tool tool) throws InterruptedException {
@@ -123,11 +123,8 @@ final class MachineTools {
             List<String> lines = process.inputReader().lines().toList();
             if (lines.isEmpty() || !VERSION.matcher(lines.getFirst()).matches())
                 throw new IOException("the program did not report its version");
-            return new InstalledTool(
-                    tool,
-                    program,
-                    new DottedVersion(lines.getFirst()),
-                    lines.stream().skip(1).map(Path::of).toList());
+            List<Path> libraries = lines.stream().skip(1).map(Path::of).toList();
+            return new InstalledTool(tool, program, new DottedVersion(lines.getFirst()), libraries);
         } finally {
             process.destroyForcibly();
         }

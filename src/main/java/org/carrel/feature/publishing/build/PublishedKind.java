@@ -126,13 +126,11 @@ enum PublishedKind {
         String shown =
                 word.substring(0, Math.min(word.length(), MAX_SHOWN_LENGTH)).replaceAll("\\p{Cc}", "?");
         return find(word)
-                .orElseThrow(() -> new PublishRefusal(
-                        400,
-                        (word.isEmpty()
-                                        ? "manifest.json does not specify the `appmode` field"
-                                        : "the `appmode` value " + shown + " is not supported")
-                                + "; the supported values are: "
-                                + Stream.of(values()).map(PublishedKind::word).collect(Collectors.joining(", "))));
+                .orElseThrow(() -> PublishRefusal.badRequest((word.isEmpty()
+                                ? "manifest.json does not specify the `appmode` field"
+                                : "the `appmode` value " + shown + " is not supported")
+                        + "; the supported values are: "
+                        + Stream.of(values()).map(PublishedKind::word).collect(Collectors.joining(", "))));
     }
 
     /// Returns the value of `appmode` in a manifest.

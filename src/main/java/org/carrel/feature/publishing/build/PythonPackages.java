@@ -47,24 +47,20 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
     /// @param extraPackages further required packages, in any version unless the file specifies one
     List<InstalledPackage> provide(Digest bundle, String file, List<String> extraPackages)
             throws IOException, PublishRefusal, InterruptedException {
-        BundleFiles files = new BundleFiles(jobRunner.files().tree(bundle));
+        BundleFiles files = jobRunner.filesOf(bundle);
         if (!files.has(PYPROJECT)) return install(bundle, file, extraPackages);
         if (files.has(file) && !file.equals(PYPROJECT)) {
             jobRunner.log().info("Reading the dependencies from " + file + ", not from " + PYPROJECT + ".");
             return install(bundle, file, extraPackages);
         }
         jobRunner.log().info("Reading the dependencies from " + PYPROJECT + ".");
-        try {
-            BuildStep step = BuildStep.of("reading " + PYPROJECT, "python3", "read_pyproject.py");
-            return install(jobRunner.run(step.withBundle(bundle, PYPROJECT)), "requirements.txt", extraPackages);
-        } catch (JobFailure failed) {
-            throw failed.refusal();
-        }
+        BuildStep step = BuildStep.of("reading " + PYPROJECT, "python3", "read_pyproject.py");
+        return install(jobRunner.runRequired(step.withBundle(bundle, PYPROJECT)), "requirements.txt", extraPackages);
     }
 
     private List<InstalledPackage> install(Digest bundle, String file, List<String> extraPackages)
             throws IOException, PublishRefusal, InterruptedException {
-        Optional<byte[]> bytes = new BundleFiles(jobRunner.files().tree(bundle)).bytes(file);
+        Optional<byte[]> bytes = jobRunner.filesOf(bundle).bytes(file);
         List<String> lines = lines(bytes.map(BundleFiles::text).orElse(""));
         if (lines.isEmpty() && extraPackages.stream().allMatch(library::has))
             return extraPackages.stream().map(name -> systemPackage(name, "")).toList();
@@ -157,7 +153,8 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
 
     private Map<String, String> systemPackagesOf(Digest archive) throws IOException, PublishRefusal {
         Map<String, String> versions = new TreeMap<>();
-        new BundleFiles(jobRunner.files().tree(archive))
+        jobRunner
+                .filesOf(archive)
                 .bytes(FROM_MACHINE)
                 .map(BundleFiles::text)
                 .orElse("")

@@ -12,18 +12,18 @@ import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
 /// Provides R packages from this machine, from the cache, or by running the build jobs `search.R` and `install.R`.
-record RJobs(RLibrary library, BuildJobRunner jobRunner) implements RPackageSource {
+record RJobs(InstalledTool r, BuildJobRunner jobRunner) implements RPackageSource {
     /// The maximum size of the list of available packages. The list for all of CRAN is about 5 MB.
     private static final int MAX_INDEX_BYTES = 64 << 20;
 
     @Override
     public String installAdvice(List<String> packages) {
-        return InstallAdvice.ofThisMachine().instruction(library.r(), packages);
+        return InstallAdvice.ofThisMachine().instruction(r, packages);
     }
 
     @Override
     public Optional<RPackage> findInstalled(String name) {
-        return library.find(name);
+        return r.findRPackage(name);
     }
 
     @Override
@@ -41,16 +41,9 @@ record RJobs(RLibrary library, BuildJobRunner jobRunner) implements RPackageSour
                         "CARREL_UNDESCRIBED",
                                 names(wanted.stream()
                                         .filter(it -> it.dependencies().isEmpty()))));
-        try {
-            BundleFiles found = new BundleFiles(jobRunner.files().tree(jobRunner.run(step)));
-            return new RAvailablePackages(
-                    found.bytes("OFFERS", MAX_INDEX_BYTES)
-                            .map(BundleFiles::text)
-                            .orElse(""),
-                    repositories);
-        } catch (JobFailure failed) {
-            throw failed.refusal();
-        }
+        BundleFiles found = jobRunner.filesOf(jobRunner.runRequired(step));
+        Optional<byte[]> offers = found.bytes("OFFERS", MAX_INDEX_BYTES);
+        return new RAvailablePackages(offers.map(BundleFiles::text).orElse(""), repositories);
     }
 
     private static String names(Stream<RPackage> packages) {
@@ -62,10 +55,8 @@ record RJobs(RLibrary library, BuildJobRunner jobRunner) implements RPackageSour
             throws IOException, JobFailure, PublishRefusal, InterruptedException {
         RPackage it = offer.rPackage();
         if (!RRepositories.isAddress(offer.address()))
-            throw new PublishRefusal(
-                    400,
-                    "the package repository has no valid download URL for " + it
-                            + "; contact the repository's maintainer");
+            throw PublishRefusal.badRequest("the package repository has no valid download URL for " + it
+                    + "; contact the repository's maintainer");
         Digest archive = jobRunner.run(BuildStep.of("installing " + it, "Rscript", "install.R")
                 .withPackages(dependencies)
                 .withEnvironment(Map.of(
@@ -75,8 +66,7 @@ record RJobs(RLibrary library, BuildJobRunner jobRunner) implements RPackageSour
         // Reject any other directory, because it could replace another package in the jobs that use this archive.
         try (Stream<Path> made = Files.list(jobRunner.files().tree(archive))) {
             if (!made.map(top -> String.valueOf(top.getFileName())).toList().equals(List.of(it.name())))
-                throw new PublishRefusal(
-                        400,
+                throw PublishRefusal.badRequest(
                         "the package " + it + " installed files in the R library outside its own"
                                 + " directory; report this to the package's author");
         }

@@ -135,10 +135,9 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories default
         SortedMap<String, RPackage> packages = new TreeMap<>();
         for (Entry entry : entries) {
             RPackage one = RPackage.fromDescription(entry.fields(), from(entry, repositoryUrls, repositories))
-                    .orElseThrow(() -> new PublishRefusal(
-                            400,
-                            file + " has an invalid name or version for the package \"" + entry.get("Package")
-                                    + "\"; regenerate the file"));
+                    .orElseThrow(
+                            () -> PublishRefusal.badRequest(file + " has an invalid name or version for the package \""
+                                    + entry.get("Package") + "\"; regenerate the file"));
             if (!Dependencies.isPartOfR(one.name())) packages.put(one.name(), one.withDependencies(entry.needs()));
         }
         return new RLock(packages, repositories.of(repositoryUrls.values()));

@@ -70,10 +70,8 @@ final class RPackageResolver {
         Provided known = provided.get(name);
         if (known != null) return known;
         if (!inProgress.add(name) || inProgress.size() > MAX_DEPTH)
-            throw new PublishRefusal(
-                    400,
-                    "the dependencies of these packages are circular or too deeply nested: "
-                            + String.join(", ", inProgress) + "; regenerate the app's package list");
+            throw PublishRefusal.badRequest("the dependencies of these packages are circular or too deeply nested: "
+                    + String.join(", ", inProgress) + "; regenerate the app's package list");
         if (provided.size() > 2 * RLock.MAX_PACKAGES)
             throw new PublishRefusal(
                     413,
@@ -249,8 +247,7 @@ final class RPackageResolver {
         String where = repositories.addresses().isEmpty()
                 ? "the server's configured R repositories"
                 : String.join(", ", repositories.addresses()).replaceAll("//[^/]*@", "//");
-        return new PublishRefusal(
-                400,
+        return PublishRefusal.badRequest(
                 "the R package " + shown + " is not installed on the server and is not available from " + where + others
                         + ". On your computer, install the package from a repository that the server can reach, and"
                         + " then publish again. Alternatively, ask an administrator to "
@@ -266,8 +263,7 @@ final class RPackageResolver {
 
     private static PublishRefusal unreachable(RPackage wanted) {
         String kind = wanted.from() instanceof RPackage.Elsewhere(var it) && !it.isEmpty() ? it : "unknown";
-        return new PublishRefusal(
-                400,
+        return PublishRefusal.badRequest(
                 "the R package " + wanted + " was installed from a source that is not available to the server (" + kind
                         + "). On your computer, reinstall the package from a"
                         + " repository or a public GitHub commit. Then publish again");

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.carrel.config.HostingReader;
 import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.domain.app.Hosting;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.InstalledPackage;
+import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
@@ -24,22 +24,22 @@ record ReleaseBuilder(
     Release run() throws PublishRefusal, IOException, InterruptedException {
         PublishedKind mode = manifest.mode();
         Digest files = jobRunner.context().bundle();
-        String entry = filesOf(files).entry(mode, manifest.entry());
-        requireShinyFiles(filesOf(files));
-        Hosting hosting = mode.isStatic() ? Hosting.DEFAULT : hosting(filesOf(files));
+        String entry = jobRunner.filesOf(files).entry(mode, manifest.entry());
+        requireShinyFiles(jobRunner.filesOf(files));
+        Hosting hosting = mode.isStatic() ? Hosting.DEFAULT : hosting(jobRunner.filesOf(files));
         List<InstalledPackage> packages = new ArrayList<>();
         for (InstalledTool tool : tools.values()) packages.addAll(packages(tool));
         List<Digest> archives =
                 packages.stream().flatMap(it -> it.archive().stream()).toList();
-        Optional<BuildStep> rendering = rendering(entry);
-        if (rendering.isPresent()) {
+        PublishedKind.Rendering rendering = mode.rendering();
+        if (rendering != PublishedKind.Rendering.NONE) {
             jobRunner.log().info("Rendering " + entry + ".");
-            files = render(rendering
-                    .get()
+            files = jobRunner.runRequired(BuildStep.of("rendering " + entry, "sh", "render.sh", rendering.word())
                     .withEnvironment(Map.of("CARREL_ENTRY", entry))
                     .withPackages(archives)
-                    .withBundle(files, "."));
-            entry = firstPage(filesOf(files));
+                    .withBundle(files, ".")
+                    .withSecrets());
+            entry = firstPage(jobRunner.filesOf(files));
         }
         // Static pages need no packages at run time. The packages are still listed, so that other nodes add them to
         // their caches.
@@ -60,7 +60,7 @@ record ReleaseBuilder(
                 jobRunner.log().info("The app has storage: its sessions share the directory CARREL_DATA_DIR.");
             return hosting;
         } catch (IllegalArgumentException invalid) {
-            throw new PublishRefusal(400, String.valueOf(invalid.getMessage()));
+            throw PublishRefusal.badRequest(String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -69,10 +69,8 @@ record ReleaseBuilder(
         if (!manifest.mode().serving().equals(PublishedKind.Serving.SHINY)) return;
         ShinyFiles.Kind found = ShinyFiles.in(files.root()).kind();
         if (found != ShinyFiles.Kind.CODE && found != ShinyFiles.Kind.DOCUMENT)
-            throw new PublishRefusal(
-                    400,
-                    "the bundle's top-level directory contains neither " + ShinyFiles.EXPECTED_FILES
-                            + "; add the app's main file");
+            throw PublishRefusal.badRequest("the bundle's top-level directory contains neither "
+                    + ShinyFiles.EXPECTED_FILES + "; add the app's main file");
     }
 
     private List<InstalledPackage> packages(InstalledTool tool)
@@ -81,36 +79,19 @@ record ReleaseBuilder(
                 system.name() + ", " + tool.tool() + " " + tool.version().minor();
         List<String> extraPackages = manifest.mode().packages(tool.tool());
         Digest bundle = jobRunner.context().bundle();
+        PublishingRules rules = jobRunner.rules();
         return switch (tool.tool()) {
             case R -> {
-                RRepositories repositories = new RRepositories(jobRunner.rules().cran(), system.codename());
-                RLock lock = RLock.read(manifest, filesOf(bundle), repositories);
-                yield new RPackageResolver(lock, new RJobs(new RLibrary(tool), jobRunner), builtFor, jobRunner.log())
+                RRepositories repositories = new RRepositories(rules.cran(), system.codename());
+                RLock lock = RLock.read(manifest, jobRunner.filesOf(bundle), repositories);
+                yield new RPackageResolver(lock, new RJobs(tool, jobRunner), builtFor, jobRunner.log())
                         .provide(extraPackages);
             }
             case PYTHON ->
-                new PythonPackages(
-                                PythonLibrary.of(tool),
-                                jobRunner,
-                                builtFor,
-                                jobRunner.rules().pypi())
+                new PythonPackages(PythonLibrary.of(tool), jobRunner, builtFor, rules.pypi())
                         .provide(bundle, manifest.requirements(), extraPackages);
             case QUARTO -> List.of();
         };
-    }
-
-    private Optional<BuildStep> rendering(String entry) {
-        return Optional.of(manifest.mode().rendering())
-                .filter(rendering -> rendering != PublishedKind.Rendering.NONE)
-                .map(rendering -> BuildStep.of("rendering " + entry, "sh", "render.sh", rendering.word()));
-    }
-
-    private Digest render(BuildStep step) throws PublishRefusal, IOException, InterruptedException {
-        try {
-            return jobRunner.run(step.withSecrets());
-        } catch (JobFailure failed) {
-            throw failed.refusal();
-        }
     }
 
     private static String firstPage(BundleFiles rendered) throws PublishRefusal, IOException {
@@ -118,10 +99,6 @@ record ReleaseBuilder(
                 .map(bytes -> BundleFiles.text(bytes).strip())
                 .filter(rendered::has)
                 .orElseThrow(() ->
-                        new PublishRefusal(400, "rendering did not produce an index page, which every site needs"));
-    }
-
-    private BundleFiles filesOf(Digest archive) throws IOException {
-        return new BundleFiles(jobRunner.files().tree(archive));
+                        PublishRefusal.badRequest("rendering did not produce an index page, which every site needs"));
     }
 }

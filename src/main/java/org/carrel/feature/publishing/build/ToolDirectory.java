@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.carrel.base.file.AtomicFile;
-import org.carrel.base.file.WriteFault;
 import org.carrel.feature.publishing.service.ArchiveStore;
+import org.carrel.feature.publishing.service.PrivateDirectory;
 
 /// Provides the scripts and programs that start build jobs and sessions. Their paths can be computed without disk
 /// access, and all users can read them.
@@ -26,9 +26,6 @@ import org.carrel.feature.publishing.service.ArchiveStore;
 /// | `scripts-<digest>/` | a copy of the bundled scripts; other Carrel versions' copies are kept for their sessions |
 /// | `<tool>-<version>/` | links to the programs that provide this version on this machine |
 final class ToolDirectory {
-    private static final String READABLE = "rwxr-xr-x";
-    private static final String TRAVERSABLE = "rwx--x--x";
-
     private final Path published;
 
     /// Loads the scripts lazily, when the first app is published or started.
@@ -90,25 +87,20 @@ final class ToolDirectory {
     /// Creates any missing scripts and links.
     /// @param tools the installations that provide the requested `versions`
     synchronized void install(Map<Tool, DottedVersion> versions, Map<Tool, InstalledTool> tools) throws IOException {
-        make(published, TRAVERSABLE);
-        make(published.resolve("tools"), TRAVERSABLE);
-        make(scripts(), READABLE);
+        PrivateDirectory.makeTraversable(published);
+        PrivateDirectory.makeTraversable(published.resolve("tools"));
+        PrivateDirectory.makeReadable(scripts());
         for (Map.Entry<String, String> script : Scripts.TEXTS.entrySet()) {
             Path file = scripts().resolve(script.getKey());
             if (Files.notExists(file))
                 AtomicFile.replace(file, script.getValue().getBytes(StandardCharsets.UTF_8), "rw-r--r--");
         }
         for (InstalledTool found : tools.values()) {
-            Path directory =
-                    make(programs(found.tool(), versions.getOrDefault(found.tool(), found.version())), READABLE);
+            Path directory = PrivateDirectory.makeReadable(
+                    programs(found.tool(), versions.getOrDefault(found.tool(), found.version())));
             for (String name : found.tool().programs())
                 link(directory.resolve(name), found.program().resolveSibling(name));
         }
-    }
-
-    private static Path make(Path directory, String mode) throws IOException {
-        WriteFault.ensurePermissions(Files.createDirectories(directory), mode);
-        return directory;
     }
 
     private static void link(Path link, Path target) throws IOException {

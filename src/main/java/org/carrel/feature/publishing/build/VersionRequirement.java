@@ -23,10 +23,8 @@ record VersionRequirement(String madeWith, String requires) {
         String clauses = requires.replace(" ", "");
         if (clauses.length() > MAX_CONSTRAINT_LENGTH
                 || !clauses.isEmpty() && !Stream.of(clauses.split(",")).allMatch(CLAUSE.asMatchPredicate()))
-            throw new PublishRefusal(
-                    400,
-                    "\"requires\" in manifest.json is not a valid version"
-                            + " constraint. Examples of valid constraints: >=4.2 or ~=4.2.0");
+            throw PublishRefusal.badRequest("\"requires\" in manifest.json is not a valid version"
+                    + " constraint. Examples of valid constraints: >=4.2 or ~=4.2.0");
         Matcher version = MADE_WITH.matcher(madeWith);
         return new VersionRequirement(version.lookingAt() ? version.group() : "", clauses);
     }

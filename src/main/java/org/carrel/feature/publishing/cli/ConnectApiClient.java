@@ -93,10 +93,8 @@ final class ConnectApiClient {
 
     /// Starts a deployment and returns the task ID, which is also the deployment ID.
     String deploy(String guid, String bundle, boolean activates) throws IOException {
-        return client.post(
-                        CONTENT + "/" + guid + "/deploy",
-                        Map.of("bundle_id", bundle, "activate", activates),
-                        StartResult.class)
+        Map<String, Object> request = Map.of("bundle_id", bundle, "activate", activates);
+        return client.post(CONTENT + "/" + guid + "/deploy", request, StartResult.class)
                 .task();
     }
 

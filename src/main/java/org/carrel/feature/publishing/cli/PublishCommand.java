@@ -176,7 +176,7 @@ public final class PublishCommand extends ApiCommand {
 
     private void publish(Bundle bundle, Map<String, String> values, Optional<PublishedInfo> existing, ApiClient client)
             throws IOException, CommandException, InterruptedException {
-        printLine(environment().err(), "Publishing " + describeTarget(existing, client) + ".");
+        printStatus("Publishing " + describeTarget(existing, client) + ".");
         ConnectApiClient calls = new ConnectApiClient(client);
         String guid = existing.isPresent()
                 ? existing.get().guid()
@@ -210,14 +210,11 @@ public final class PublishCommand extends ApiCommand {
         String url = client.address()
                 .absolute(preview && version.previewUrl() != null ? version.previewUrl() : published.url());
         if (preview)
-            printLine(
-                    environment().err(),
+            printStatus(
                     "To make this version live, run: carrel published use " + published.app() + " " + version.number());
         else if (PublishedCommand.isOwnersOnly(published.permissions()))
-            printLine(
-                    environment().err(),
-                    "Only the app's owners can open the app. To give"
-                            + " another user access, run: carrel published allow " + published.app() + " USER");
+            printStatus("Only the app's owners can open the app. To give"
+                    + " another user access, run: carrel published allow " + published.app() + " USER");
         if (server.json)
             printJson(new Result(published.app(), published.guid(), version.number(), version.live(), url));
         else printLine(environment().out(), url);
@@ -259,8 +256,7 @@ public final class PublishCommand extends ApiCommand {
         int more = contents.leftOut().size() - MAX_EXCLUSIONS_SHOWN;
         String first =
                 contents.leftOut().keySet().stream().limit(MAX_EXCLUSIONS_SHOWN).collect(Collectors.joining(", "));
-        if (!first.isEmpty())
-            printLine(environment().err(), "Excluded:  " + first + (more > 0 ? " and " + more + " more" : ""));
+        if (!first.isEmpty()) printStatus("Excluded:  " + first + (more > 0 ? " and " + more + " more" : ""));
     }
 
     private void listFiles(Bundle.Contents contents) {
@@ -283,5 +279,9 @@ public final class PublishCommand extends ApiCommand {
 
     private static void printLine(PrintStream to, String line) {
         to.println(Formatting.clean(line));
+    }
+
+    private void printStatus(String line) {
+        printLine(environment().err(), line);
     }
 }

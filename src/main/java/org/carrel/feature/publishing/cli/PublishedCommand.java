@@ -48,7 +48,6 @@ import picocli.CommandLine.Parameters;
             "For help on a command, run: carrel published COMMAND --help"
         })
 public final class PublishedCommand extends ApiCommand {
-
     @Override
     public Integer call() throws IOException {
         List<PublishedSummary> apps =
@@ -95,17 +94,13 @@ public final class PublishedCommand extends ApiCommand {
     private static String audience(PublishedPermissions permissions) {
         if (permissions.everybody()) return "all signed-in users";
         if (isOwnersOnly(permissions)) return "owners only";
-        return String.join(
-                ", ",
-                Stream.concat(
-                                permissions.users().stream(),
-                                permissions.groups().stream().map(group -> "group " + group))
-                        .toList());
+        List<String> names = new ArrayList<>(permissions.users());
+        permissions.groups().forEach(group -> names.add("group " + group));
+        return String.join(", ", names);
     }
 
     /// The base class of the subcommands that operate on a single app.
     abstract static class AppSubcommand extends ApiCommand {
-
         @CommandLine.ParentCommand
         @Nullable
         PublishedCommand parent;
@@ -138,7 +133,6 @@ public final class PublishedCommand extends ApiCommand {
             description = "List the versions of an app, newest first.",
             footer = {"", "Example:", "  carrel published versions tides"})
     static final class Versions extends AppSubcommand {
-
         @Override
         PublishedInfo execute(ApiClient client, PublishedInfo app) {
             return app;
@@ -166,7 +160,6 @@ public final class PublishedCommand extends ApiCommand {
 
     /// The base class of the subcommands that make a version live.
     abstract static class SwitchVersion extends AppSubcommand {
-
         abstract int version(PublishedInfo app) throws CommandException;
 
         @Override
@@ -214,7 +207,6 @@ public final class PublishedCommand extends ApiCommand {
             },
             footer = {"", "Example:", "  carrel published back tides"})
     static final class Back extends SwitchVersion {
-
         @Override
         int version(PublishedInfo app) throws CommandException {
             Integer former = app.former();
@@ -294,7 +286,6 @@ public final class PublishedCommand extends ApiCommand {
                 "  carrel published allow tides --owner eva"
             })
     static final class Allow extends ChangePermissions {
-
         @Override
         List<String> applyChange(List<String> old, List<String> names) {
             return Stream.concat(old.stream(), names.stream()).distinct().toList();
@@ -311,7 +302,6 @@ public final class PublishedCommand extends ApiCommand {
             description = "Remove users' access to an app, or remove owners.",
             footer = {"", "Example:", "  carrel published disallow tides --everybody"})
     static final class Disallow extends ChangePermissions {
-
         /// Fails if a name is not in the current list, so that a typo does not look like a successful removal
         /// of access.
         @Override

@@ -21,12 +21,12 @@ final class ConnectBrowserSignIn {
         JsonNode body = ConnectCall.json(request.body(Json.MAX_REQUEST_BYTES));
         String token = ConnectCall.text(body, "token");
         if (!token.matches("[A-Za-z0-9]{16,100}"))
-            throw new PublishRefusal(400, "token: must be 16 to 100 letters and digits");
+            throw PublishRefusal.badRequest("token: must be 16 to 100 letters and digits");
         ClientKey key;
         try {
             key = ClientKey.ofClient(ConnectCall.text(body, "public_key"));
         } catch (IllegalArgumentException invalid) {
-            throw new PublishRefusal(400, String.valueOf(invalid.getMessage()));
+            throw PublishRefusal.badRequest(String.valueOf(invalid.getMessage()));
         }
         String page = "/account?client=" + TokenRequest.digestOf(token) + "&key=" + key.text();
         return ConnectResponses.ok(object().put("token_claim_url", ConnectCall.portalUrl(request) + page));

@@ -53,7 +53,7 @@ record ConnectCall(Request request, Principal principal, MatchResult path) {
             return Json.readTree(bytes);
         } catch (IOException malformed) {
             // Do not quote the body in the error, because it may contain secrets.
-            throw new PublishRefusal(400, "the request body is not valid JSON");
+            throw PublishRefusal.badRequest("the request body is not valid JSON");
         }
     }
 
@@ -66,7 +66,7 @@ record ConnectCall(Request request, Principal principal, MatchResult path) {
     /// @return empty if the text is empty
     static OptionalInt number(String name, String text) throws PublishRefusal {
         if (text.isEmpty()) return OptionalInt.empty();
-        if (!text.matches("[0-9]{1,9}")) throw new PublishRefusal(400, name + ": must be a number of up to 9 digits");
+        if (!text.matches("[0-9]{1,9}")) throw PublishRefusal.badRequest(name + ": must be a number of up to 9 digits");
         return OptionalInt.of(Integer.parseInt(text));
     }
 
@@ -74,7 +74,7 @@ record ConnectCall(Request request, Principal principal, MatchResult path) {
     /// to text.
     static String text(JsonNode object, String field) throws PublishRefusal {
         JsonNode value = object.path(field);
-        if (value.isContainerNode()) throw new PublishRefusal(400, field + ": must be a string");
+        if (value.isContainerNode()) throw PublishRefusal.badRequest(field + ": must be a string");
         return value.asText("");
     }
 }

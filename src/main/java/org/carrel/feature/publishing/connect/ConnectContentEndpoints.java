@@ -56,10 +56,8 @@ record ConnectContentEndpoints(Publishing publishing) {
                     .map(pair -> pair.substring(NAME_FILTER.length()))
                     .findFirst();
         } catch (IllegalArgumentException broken) {
-            throw new PublishRefusal(
-                    400,
-                    "the query string contains invalid percent-encoding;"
-                            + " choose an app name without the `%` character");
+            throw PublishRefusal.badRequest("the query string contains invalid percent-encoding;"
+                    + " choose an app name without the `%` character");
         }
     }
 
@@ -86,8 +84,7 @@ record ConnectContentEndpoints(Publishing publishing) {
                 .toList();
         if (!authored.isEmpty()) return authored;
         PublishedApp app = named.getFirst();
-        throw new PublishRefusal(
-                409,
+        throw PublishRefusal.conflict(
                 app.publisher() + " already has an app with this name, and you are one of the app's owners."
                         + " The first time that you publish to that app, specify the app ID " + app.guid()
                         + " (use appId, --app-id or --app, depending on your client)."
@@ -136,8 +133,7 @@ record ConnectContentEndpoints(Publishing publishing) {
             case "acl" -> Optional.of(false);
             case "logged_in" -> Optional.of(true);
             default ->
-                throw new PublishRefusal(
-                        400,
+                throw PublishRefusal.badRequest(
                         "access_type: must be `acl` or `logged_in`, because published apps require users to sign in");
         };
     }
@@ -165,8 +161,8 @@ record ConnectContentEndpoints(Publishing publishing) {
     Answer.Whole setVariables(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
         JsonNode body = call.json();
         if (!body.isArray())
-            throw new PublishRefusal(
-                    400, "the request body must be a list of objects, each with the fields `name` and `value`");
+            throw PublishRefusal.badRequest(
+                    "the request body must be a list of objects, each with the fields `name` and `value`");
         Map<String, Optional<SecretValue>> changes = new HashMap<>();
         for (JsonNode variable : body)
             changes.put(

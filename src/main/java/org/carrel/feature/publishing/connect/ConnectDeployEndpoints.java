@@ -69,7 +69,7 @@ record ConnectDeployEndpoints(Publishing publishing) {
         boolean activates = switch (ConnectCall.text(body, "activate")) {
             case "", "true" -> true;
             case "false" -> false;
-            default -> throw new PublishRefusal(400, "activate: must be true or false");
+            default -> throw PublishRefusal.badRequest("activate: must be true or false");
         };
         return publishing.deploy(call.requester(), call.resourceId(), version, activates);
     }

@@ -62,11 +62,8 @@ record ConnectPermissionEndpoints(Publishing publishing) {
     Answer.Whole grant(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
         Grant requested = parseGrant(call.json());
         PublishedApp app = publishing.find(call.principal(), call.resourceId());
-        saveGrants(
-                call,
-                app,
-                Stream.concat(without(app, requested.id()), Stream.of(requested))
-                        .toList());
+        Stream<Grant> others = without(app, requested.id());
+        saveGrants(call, app, Stream.concat(others, Stream.of(requested)).toList());
         return ok(requested.toJson(app));
     }
 
@@ -82,10 +79,8 @@ record ConnectPermissionEndpoints(Publishing publishing) {
         for (Level level : Level.values())
             if (level.type.equals(text(body, "principal_type")) && level.role.equals(text(body, "role")))
                 return new Grant(level, text(body, "principal_guid"));
-        throw new PublishRefusal(
-                400,
-                "principal_type and role: a user's role must be 'viewer'"
-                        + " or 'owner', and a group's role must be 'viewer'");
+        throw PublishRefusal.badRequest("principal_type and role: a user's role must be 'viewer'"
+                + " or 'owner', and a group's role must be 'viewer'");
     }
 
     private static Stream<Grant> without(PublishedApp app, String id) {
@@ -115,7 +110,7 @@ record ConnectPermissionEndpoints(Publishing publishing) {
                     users(grants, Level.VIEWER),
                     names(grants, Level.GROUP).collect(Collectors.toSet()));
         } catch (IllegalArgumentException invalid) {
-            throw new PublishRefusal(400, String.valueOf(invalid.getMessage()));
+            throw PublishRefusal.badRequest(String.valueOf(invalid.getMessage()));
         }
         publishing.permit(call.requester(), app, next);
     }

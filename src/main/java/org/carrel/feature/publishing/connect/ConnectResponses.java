@@ -4,11 +4,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import org.carrel.base.http.Answer;
-import org.carrel.base.json.Json;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.web.rest.ApiCall;
 
 /// Builds JSON responses in the format that Posit Connect clients expect.
 final class ConnectResponses {
@@ -22,7 +23,7 @@ final class ConnectResponses {
     }
 
     static Answer.Whole ok(Object value) {
-        return json(200, value);
+        return ApiCall.json(200, value);
     }
 
     /// Builds an error response. Clients display the message, and recognize error code 30 as an invalid API key.
@@ -34,26 +35,16 @@ final class ConnectResponses {
             case 409 -> 26;
             default -> 1;
         };
-        return json(status, object().put("code", code).put("error", message));
-    }
-
-    private static Answer.Whole json(int status, Object value) {
-        return Answer.json(status, Json.bytes(value)).with("Cache-Control", "no-store");
+        return ApiCall.json(status, object().put("code", code).put("error", message));
     }
 
     static ObjectNode content(PublishedApp app, String portal) {
+        Optional<AppVersion> live = app.history().live();
         return common(app, portal)
                 .put("id", Integer.toString(app.id()))
                 // Report only the live version's mode, so that a failed deployment does not lock the app to one kind.
-                .put(
-                        "app_mode",
-                        app.history().live().map(it -> it.requirements().mode()).orElse("unknown"))
-                .put(
-                        "bundle_id",
-                        app.history()
-                                .live()
-                                .map(it -> Integer.toString(it.id()))
-                                .orElse(null))
+                .put("app_mode", live.map(it -> it.requirements().mode()).orElse("unknown"))
+                .put("bundle_id", live.map(it -> Integer.toString(it.id())).orElse(null))
                 .put("access_type", app.permissions().everybody() ? "logged_in" : "acl")
                 .put("owner_guid", app.publisher().value())
                 .put("locked", false)
@@ -84,17 +75,13 @@ final class ConnectResponses {
     }
 
     static ObjectNode bundle(PublishedApp app, AppVersion version) {
+        Optional<AppVersion> live = app.history().live();
         return object().put("id", Integer.toString(version.id()))
                 .put("content_guid", app.guid())
                 .put("created_by", version.by().value())
                 .put("created_time", time(version.at()))
                 .put("size", version.bytes())
-                .put(
-                        "active",
-                        app.history()
-                                .live()
-                                .filter(it -> it.id() == version.id())
-                                .isPresent());
+                .put("active", live.filter(it -> it.id() == version.id()).isPresent());
     }
 
     /// Returns the URL of the app's page in the portal. Clients append `/access`, `/logs` or `/draft/ID`, and the

@@ -56,12 +56,8 @@ record AppImport(LegacyApp old, AccountNames accounts) {
                 confirmed(known.title(), names.at(), names.value().title()),
                 confirmed(known.address(), names.at(), known.addressFor(names.value())),
                 known.description());
-        return app.with(
-                labels,
-                app.rights(),
-                app.trusted(),
-                app.variables(),
-                updatedCounts(app, AppRecord.LABELS, names, labels.names()));
+        ChangeCounts counts = updatedCounts(app, AppRecord.LABELS, names, labels.names());
+        return app.with(labels, app.rights(), app.trusted(), app.variables(), counts);
     }
 
     private AppRecord withRights(AppRecord app) {
@@ -115,12 +111,8 @@ record AppImport(LegacyApp old, AccountNames accounts) {
         Stamped<Boolean> received = old.trusted();
         if (!isNew(received, app, AppRecord.TRUST, app.trusted().inForce())) return app;
         Right trusted = applied(app.trusted(), received.value(), received.at());
-        return app.with(
-                app.labels(),
-                app.rights(),
-                trusted,
-                app.variables(),
-                updatedCounts(app, AppRecord.TRUST, received, trusted.inForce()));
+        ChangeCounts counts = updatedCounts(app, AppRecord.TRUST, received, trusted.inForce());
+        return app.with(app.labels(), app.rights(), trusted, app.variables(), counts);
     }
 
     private static AppRecord withVariable(AppRecord app, String name, Stamped<Optional<SecretValue>> received) {
@@ -134,12 +126,8 @@ record AppImport(LegacyApp old, AccountNames accounts) {
         Variables.Variable variable =
                 new Variables.Variable(confirmed(known.setting(), received.at(), setting), present);
         all.put(name, variable);
-        return app.with(
-                app.labels(),
-                app.rights(),
-                app.trusted(),
-                new Variables(all),
-                updatedCounts(app, part, received, variable.value()));
+        ChangeCounts counts = updatedCounts(app, part, received, variable.value());
+        return app.with(app.labels(), app.rights(), app.trusted(), new Variables(all), counts);
     }
 
     private static Right applied(Right right, boolean inForce, long stamp) {

@@ -67,7 +67,7 @@ final class BundleArchive {
         try {
             reading.read(archive);
         } catch (IOException | IllegalArgumentException damaged) {
-            throw new PublishRefusal(400, "the uploaded bundle is not a complete tar.gz archive; publish again");
+            throw PublishRefusal.badRequest("the uploaded bundle is not a complete tar.gz archive; publish again");
         }
         return new Content(reading.bytes, manifests.stream().findFirst());
     }
@@ -153,7 +153,7 @@ final class BundleArchive {
     private static PublishRefusal refusal(String name, String reason) {
         String shown =
                 name.substring(0, Math.min(name.length(), MAX_SHOWN_LENGTH)).replaceAll("\\p{Cntrl}", "?");
-        return new PublishRefusal(400, "\"" + shown + "\" in the archive " + reason);
+        return PublishRefusal.badRequest("\"" + shown + "\" in the archive " + reason);
     }
 
     /// A stream that fails once `remaining` bytes have been read.

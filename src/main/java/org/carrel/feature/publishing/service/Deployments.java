@@ -2,12 +2,10 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.RandomBytes;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.machine.NodeName;
@@ -27,6 +26,7 @@ import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
+import org.carrel.feature.publishing.model.VersionHistory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,6 @@ public final class Deployments implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     /// The maximum number of nodes whose refusals are listed in an error message.
     private static final int MAX_LISTED_NODES = 3;
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final Logger log = LoggerFactory.getLogger(Deployments.class);
 
     private final Parts parts;
@@ -70,7 +69,7 @@ public final class Deployments implements AutoCloseable {
 
     Deployment start(PublishedApp app, AppVersion version, UserId by, boolean activates)
             throws PublishRefusal, InterruptedException {
-        String id = HexFormat.of().toHexDigits(RANDOM.nextLong());
+        String id = RandomBytes.hex(8);
         Instant at = app.history().nextTime(parts.time().instant());
         BiFunction<Optional<NodeName>, Deployment.Outcome, Deployment> factory = (builder, outcome) ->
                 new Deployment(id, app.history().nextSequence(), version.id(), by, at, activates, builder, outcome);
@@ -106,17 +105,15 @@ public final class Deployments implements AutoCloseable {
 
     /// Returns the nodes that can build. This node comes first, because it probably has the bundle.
     private List<NodeName> builders() {
-        return Stream.concat(
-                        others().view().nodes().stream()
-                                .filter(it -> parts.builds() && !it.draining())
-                                .map(NodeFacts::name),
-                        others().reachableNodes().stream()
-                                .filter(node -> node.state().acceptsSessions())
-                                .filter(node -> node.hint()
-                                        .filter(it -> it.roles().contains("agent"))
-                                        .isPresent())
-                                .map(OtherNode::name))
-                .toList();
+        Stream<NodeName> local = others().view().nodes().stream()
+                .filter(it -> parts.builds() && !it.draining())
+                .map(NodeFacts::name);
+        Stream<NodeName> remote = others().reachableNodes().stream()
+                .filter(node -> node.state().acceptsSessions())
+                .filter(node ->
+                        node.hint().filter(it -> it.roles().contains("agent")).isPresent())
+                .map(OtherNode::name);
+        return Stream.concat(local, remote).toList();
     }
 
     /// Follows a deployment in the background, so that the version goes live even if no client waits for it.
@@ -208,15 +205,11 @@ public final class Deployments implements AutoCloseable {
     private void recordOutcome(
             PublishedApp app, Deployment deployment, Deployment.Outcome outcome, Optional<Release> release)
             throws PublishRefusal, InterruptedException {
-        parts.shared()
-                .change(
-                        app,
-                        known -> known.history()
-                                        .deployment(deployment.id())
-                                        .filter(Deployment::runs)
-                                        .isPresent()
-                                ? known.with(known.history().ended(deployment, outcome, release))
-                                : known);
+        parts.shared().change(app, known -> {
+            VersionHistory history = known.history();
+            Optional<Deployment> running = history.deployment(deployment.id()).filter(Deployment::runs);
+            return running.isPresent() ? known.with(history.ended(deployment, outcome, release)) : known;
+        });
     }
 
     private static Deployment.Outcome outcome(Deployment.State state, String error) {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.carrel.base.file.WriteFault;
 
 /// Creates directories that belong to Carrel's user and have fixed permissions, regardless of the umask.
-final class PrivateDirectory {
+public final class PrivateDirectory {
     private PrivateDirectory() {}
 
     /// Creates a directory that no other user can access.
@@ -18,11 +18,11 @@ final class PrivateDirectory {
     }
 
     /// Creates a directory that other users can traverse but not list.
-    static Path makeTraversable(Path directory) throws IOException {
+    public static Path makeTraversable(Path directory) throws IOException {
         return make(directory, "rwx--x--x");
     }
 
-    static Path makeReadable(Path directory) throws IOException {
+    public static Path makeReadable(Path directory) throws IOException {
         return make(directory, "rwxr-xr-x");
     }
 

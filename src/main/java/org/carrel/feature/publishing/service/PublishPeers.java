@@ -2,7 +2,6 @@ package org.carrel.feature.publishing.service;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.carrel.base.BulkInputStream;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -92,7 +92,7 @@ public final class PublishPeers {
     }
 
     /// Reads an archive from another node, piece by piece.
-    private static final class RemoteArchiveStream extends InputStream {
+    private static final class RemoteArchiveStream extends BulkInputStream {
         private final PublishService service;
         private final Digest digest;
         private ByteArrayInputStream piece;
@@ -111,25 +111,16 @@ public final class PublishPeers {
             return new ByteArrayInputStream(bytes);
         }
 
-        private InputStream currentPiece() throws IOException {
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
             try {
                 if (piece.available() == 0 && !isLast)
                     piece = take(service.piece(digest, fetched)
                             .orElseThrow(() -> new IOException("the archive no longer exists on the other node")));
-                return piece;
+                return piece.read(into, offset, length);
             } catch (InterruptedException closing) {
                 throw new InterruptedIOException();
             }
-        }
-
-        @Override
-        public int read() throws IOException {
-            return currentPiece().read();
-        }
-
-        @Override
-        public int read(byte[] into, int offset, int length) throws IOException {
-            return currentPiece().read(into, offset, length);
         }
     }
 }

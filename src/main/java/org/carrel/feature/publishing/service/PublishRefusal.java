@@ -10,6 +10,14 @@ public final class PublishRefusal extends Exception {
         this.status = status;
     }
 
+    public static PublishRefusal badRequest(String reason) {
+        return new PublishRefusal(400, reason);
+    }
+
+    public static PublishRefusal conflict(String reason) {
+        return new PublishRefusal(409, reason);
+    }
+
     public int status() {
         return status;
     }

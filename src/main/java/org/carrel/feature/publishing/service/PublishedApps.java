@@ -26,6 +26,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppAddress;
 import org.carrel.feature.publishing.model.AppLabels;
 import org.carrel.feature.publishing.model.AppNames;
@@ -42,46 +43,37 @@ import org.carrel.session.Sessions;
 /// Implements the operations on published apps and checks their permissions. Owners may do everything, as long as they
 /// are allowed to publish. Administrators may do everything except upload code or set variables. There can be at most
 /// `MAX_APPS` apps, and `MAX_APPS_PER_PUBLISHER` per publisher.
-public final class PublishedApps implements Publishing {
+/// @param sessions the sessions of the whole cluster
+public record PublishedApps(
+        SynchronousAppStore shared,
+        PublishedCatalog catalog,
+        ArchiveStore archives,
+        Toolchain toolchain,
+        Deployments deployments,
+        Sessions sessions,
+        Policy policy,
+        Audit audit,
+        InstantSource time)
+        implements Publishing {
     static final int MAX_APPS = 500;
     static final int MAX_APPS_PER_PUBLISHER = 100;
 
     private static final SecureRandom RANDOM = new SecureRandom();
-
-    private final Parts parts;
-    private final PublishedAppStore store;
-
-    /// @param sessions the sessions of the whole cluster
-    public record Parts(
-            SynchronousAppStore shared,
-            PublishedCatalog catalog,
-            ArchiveStore archives,
-            Toolchain toolchain,
-            Deployments deployments,
-            Sessions sessions,
-            Policy policy,
-            Audit audit,
-            InstantSource time) {}
 
     /// The conditions under which this node accepts apps.
     /// @param isGateway whether other nodes accept this node's changes
     /// @param pathMode whether all sessions share the portal's origin
     public record Policy(PublishingRules rules, BooleanSupplier isGateway, boolean pathMode) {}
 
-    public PublishedApps(Parts parts) {
-        this.parts = parts;
-        this.store = parts.shared().store();
-    }
-
     @Override
     public boolean mayPublish(Principal who) {
-        return parts.policy().rules().mayPublish(who);
+        return policy.rules().mayPublish(who);
     }
 
     @Override
     public void requirePublisher(Principal who) throws PublishRefusal {
         if (mayPublish(who)) return;
-        String how = parts.policy().rules().publishers().groups().stream()
+        String how = policy.rules().publishers().groups().stream()
                 .sorted()
                 .findFirst()
                 .map(group -> "add you to the group " + group)
@@ -92,25 +84,24 @@ public final class PublishedApps implements Publishing {
 
     @Override
     public long maxBundleBytes() {
-        return parts.policy().rules().sizeBytes();
+        return policy.rules().sizeBytes();
     }
 
     @Override
     public boolean isPathMode() {
-        return parts.policy().pathMode();
+        return policy.pathMode();
     }
 
     @Override
     public List<PublishedApp> managed(Principal who) {
-        return store.all().stream()
+        return store().all().stream()
                 .filter(app -> who.isAdmin() || app.owners().contains(who.user()))
                 .toList();
     }
 
     @Override
     public PublishedApp find(Principal who, String name) throws PublishRefusal {
-        return parts.shared()
-                .awaitPresent(() -> named(managed(who), name))
+        return shared.awaitPresent(() -> named(managed(who), name))
                 .orElseThrow(() -> new PublishRefusal(404, "the app does not exist, or you are not one of its owners"));
     }
 
@@ -125,7 +116,7 @@ public final class PublishedApps implements Publishing {
 
     @Override
     public Optional<PublishedApp> byGuid(String guid) {
-        return store.find(guid);
+        return store().find(guid);
     }
 
     private PublishedApp findChangeable(Actor actor, String name) throws PublishRefusal {
@@ -146,11 +137,9 @@ public final class PublishedApps implements Publishing {
     }
 
     private void requireGateway() throws PublishRefusal {
-        if (!parts.policy().isGateway().getAsBoolean())
-            throw new PublishRefusal(
-                    409,
-                    "this server only runs sessions and does not accept uploads;"
-                            + " publish to a server that hosts the portal");
+        if (!policy.isGateway().getAsBoolean())
+            throw PublishRefusal.conflict("this server only runs sessions and does not accept uploads;"
+                    + " publish to a server that hosts the portal");
     }
 
     @Override
@@ -160,39 +149,32 @@ public final class PublishedApps implements Publishing {
         UserId publisher = actor.who().person();
         PublishedApp made;
         synchronized (this) {
-            if (store.countPublishedBy(publisher) >= MAX_APPS_PER_PUBLISHER)
-                throw new PublishRefusal(
-                        409,
-                        "you have reached the limit of " + MAX_APPS_PER_PUBLISHER
-                                + " published apps; delete an app that is no longer needed");
-            if (store.all().size() >= MAX_APPS)
-                throw new PublishRefusal(
-                        409,
-                        "the cluster has reached the limit of " + MAX_APPS
-                                + " published apps; ask an administrator to delete unused apps");
+            if (store().countPublishedBy(publisher) >= MAX_APPS_PER_PUBLISHER)
+                throw PublishRefusal.conflict("you have reached the limit of " + MAX_APPS_PER_PUBLISHER
+                        + " published apps; delete an app that is no longer needed");
+            if (store().all().size() >= MAX_APPS)
+                throw PublishRefusal.conflict("the cluster has reached the limit of " + MAX_APPS
+                        + " published apps; ask an administrator to delete unused apps");
             String guid = UUID.randomUUID().toString();
             AppNames names = names(guid, publisher, name, title);
-            made = parts.shared()
-                    .create(AppRecord.create(
-                            guid, newId(), store.accounts().idOf(publisher), names, now(), store.writer()));
+            made = shared.create(AppRecord.create(
+                    guid, newId(), store().accounts().idOf(publisher), names, now(), store().writer()));
         }
-        audit(actor, Audit.EventType.PUBLISHED_CHANGED, made, "change", "made");
+        auditChange(actor, made, "change", "made");
         return made;
     }
 
     private AppNames names(String guid, UserId actor, String name, String title) throws PublishRefusal {
         if (!name.isEmpty()
-                && store.all().stream()
+                && store().all().stream()
                         .filter(app -> !app.guid().equals(guid) && app.owners().contains(actor))
                         .anyMatch(app -> app.names().name().equals(name)))
-            throw new PublishRefusal(
-                    409,
-                    "you already have an app with this name; publish to"
-                            + " the existing app, or choose a different name");
+            throw PublishRefusal.conflict("you already have an app with this name; publish to"
+                    + " the existing app, or choose a different name");
         try {
-            return AppNames.of(name, title, parts.catalog().takenNames(guid, actor));
+            return AppNames.of(name, title, catalog.takenNames(guid, actor));
         } catch (IllegalArgumentException invalid) {
-            throw new PublishRefusal(400, String.valueOf(invalid.getMessage()));
+            throw PublishRefusal.badRequest(String.valueOf(invalid.getMessage()));
         }
     }
 
@@ -213,11 +195,11 @@ public final class PublishedApps implements Publishing {
         names(found.guid(), actor.who().person(), next.equals(old.name()) ? "" : next, title);
         String shown = title.isEmpty() ? old.title() : title;
         AppNames names = found.history().deployments().isEmpty()
-                ? AppNames.of(next, shown, parts.catalog().takenNames(found.guid(), found.publisher()))
+                ? AppNames.of(next, shown, catalog.takenNames(found.guid(), found.publisher()))
                 : new AppNames(next, shown, old.app());
         if (names.equals(old)) return found;
-        PublishedApp changed = parts.shared().change(found, known -> known.withNames(names, store.writer()));
-        audit(actor, Audit.EventType.PUBLISHED_CHANGED, changed, "title", names.displayName());
+        PublishedApp changed = shared.change(found, known -> known.withNames(names, store().writer()));
+        auditChange(actor, changed, "title", names.displayName());
         return changed;
     }
 
@@ -225,38 +207,25 @@ public final class PublishedApps implements Publishing {
     public PublishedApp setVariables(Actor actor, String app, Map<String, Optional<SecretValue>> changes)
             throws PublishRefusal, InterruptedException {
         PublishedApp found = findOwned(actor, app);
-        PublishedApp changed =
-                parts.shared().change(found, known -> known.withVariables(changes, now(), store.writer()));
+        PublishedApp changed = shared.change(found, known -> known.withVariables(changes, now(), store().writer()));
         if (!changed.variables().equals(found.variables()))
-            audit(
-                    actor,
-                    Audit.EventType.PUBLISHED_CHANGED,
-                    changed,
-                    "variables",
-                    String.join(" ", new TreeSet<>(changes.keySet())));
+            auditChange(actor, changed, "variables", String.join(" ", new TreeSet<>(changes.keySet())));
         return changed;
     }
 
     @Override
     public PublishedApp permit(Actor actor, PublishedApp seen, Permissions wanted)
             throws PublishRefusal, InterruptedException {
-        PublishedApp changed = parts.shared()
-                .change(
-                        findChangeable(actor, seen.guid()),
-                        known -> known.withPermissions(
-                                known.rights().permissions(store.accounts()).changed(seen.permissions(), wanted),
-                                store.accounts(),
-                                store.writer()));
+        AccountNames accounts = store().accounts();
+        PublishedApp changed = shared.change(findChangeable(actor, seen.guid()), known -> {
+            Permissions current = known.rights().permissions(accounts);
+            return known.withPermissions(current.changed(seen.permissions(), wanted), accounts, store().writer());
+        });
         Permissions permissions = changed.permissions();
         String viewers = permissions.everybody()
                 ? "everybody"
                 : "users " + new TreeSet<>(permissions.users()) + ", groups " + new TreeSet<>(permissions.groups());
-        audit(
-                actor,
-                Audit.EventType.PUBLISHED_CHANGED,
-                changed,
-                "audience",
-                "owners " + new TreeSet<>(permissions.owners()) + ", " + viewers);
+        auditChange(actor, changed, "audience", "owners " + new TreeSet<>(permissions.owners()) + ", " + viewers);
         return changed;
     }
 
@@ -264,8 +233,8 @@ public final class PublishedApps implements Publishing {
     public PublishedApp trust(Actor actor, String app, boolean trusted) throws PublishRefusal, InterruptedException {
         PublishedApp found = findChangeable(actor, app);
         if (!actor.who().isAdmin()) throw new PublishRefusal(403, "only an administrator can mark an app as trusted");
-        PublishedApp changed = parts.shared().change(found, known -> known.withTrusted(trusted, store.writer()));
-        audit(actor, Audit.EventType.PUBLISHED_CHANGED, changed, "trusted", trusted);
+        PublishedApp changed = shared.change(found, known -> known.withTrusted(trusted, store().writer()));
+        auditChange(actor, changed, "trusted", trusted);
         return changed;
     }
 
@@ -273,22 +242,13 @@ public final class PublishedApps implements Publishing {
     public void delete(Actor actor, String app) throws PublishRefusal, InterruptedException {
         PublishedApp found = findChangeable(actor, app);
 
-        parts.shared().change(found, AppRecord::delete);
-        audit(
-                actor,
-                Audit.EventType.PUBLISHED_DELETED,
-                found,
-                "title",
-                found.names().displayName());
+        shared.change(found, AppRecord::delete);
+        String title = found.names().displayName();
+        audit(actor, Audit.EventType.PUBLISHED_DELETED, found, "title", title);
 
         End reason = End.Stopped.withReason(actor.who().user().value(), "the app was deleted");
-        for (Session session :
-                parts.shared().others().view().reachableSessions().toList())
-            if (session.state().isLive()
-                    && parts.catalog()
-                            .appOf(session)
-                            .filter(it -> it.guid().equals(found.guid()))
-                            .isPresent()) parts.sessions().stop(session.id(), reason);
+        for (Session session : shared.others().view().reachableSessions().toList())
+            if (session.state().isLive() && belongsTo(session, found)) sessions.stop(session.id(), reason);
     }
 
     @Override
@@ -297,13 +257,11 @@ public final class PublishedApps implements Publishing {
         PublishedApp found = findChangeable(actor, app);
         if (description.length() > AppLabels.MAX_DESCRIPTION_LENGTH
                 || description.chars().anyMatch(Character::isISOControl))
-            throw new PublishRefusal(
-                    400,
+            throw PublishRefusal.badRequest(
                     "a description must be one line of at most " + AppLabels.MAX_DESCRIPTION_LENGTH + " characters");
         if (description.equals(found.description())) return found;
-        PublishedApp changed =
-                parts.shared().change(found, known -> known.withDescription(description, store.writer()));
-        audit(actor, Audit.EventType.PUBLISHED_CHANGED, changed, "description", description);
+        PublishedApp changed = shared.change(found, known -> known.withDescription(description, store().writer()));
+        auditChange(actor, changed, "description", description);
         return changed;
     }
 
@@ -313,57 +271,51 @@ public final class PublishedApps implements Publishing {
         Session session = Optional.of(id)
                 .filter(SessionId::isWellFormed)
                 .map(SessionId::new)
-                .flatMap(parts.shared().others().view()::session)
-                .filter(it -> parts.catalog().appOf(it).map(PublishedApp::guid).equals(Optional.of(found.guid())))
+                .flatMap(shared.others().view()::session)
+                .filter(it -> belongsTo(it, found))
                 .orElseThrow(() -> new PublishRefusal(404, "session not found for this app"));
-        if (parts.sessions()
-                .stop(session.id(), new End.Stopped(actor.who().user().value()))
+        if (sessions.stop(session.id(), new End.Stopped(actor.who().user().value()))
                 .isEmpty())
             throw new PublishRefusal(503, "could not stop the session because its node is not responding");
         audit(actor, Audit.EventType.SESSION_STOP, found, "session", id);
+    }
+
+    private boolean belongsTo(Session session, PublishedApp app) {
+        return catalog.appOf(session).filter(it -> it.guid().equals(app.guid())).isPresent();
     }
 
     @Override
     public AppVersion upload(Actor actor, String app, InputStream bundle)
             throws PublishRefusal, IOException, InterruptedException {
         PublishedApp found = findOwned(actor, app);
-        ArchiveStore.Stored<Requirements> stored = parts.archives().put(bundle, this::inspect);
+        ArchiveStore.Stored<Requirements> stored = archives.put(bundle, this::inspect);
         int id = newId();
-        AccountId uploader = store.accounts().idOf(actor.who().person());
-        PublishedApp changed = parts.shared()
-                .change(
-                        found,
-                        known -> known.withUploaders(Set.of(uploader))
-                                .with(known.history()
-                                        .with(new AppVersion(
-                                                id,
-                                                known.history().nextNumber(),
-                                                actor.who().person(),
-                                                now(),
-                                                stored.digest(),
-                                                stored.bytes(),
-                                                stored.checked(),
-                                                Optional.empty()))));
+        UserId user = actor.who().person();
+        AccountId uploader = store().accounts().idOf(user);
+        PublishedApp changed = shared.change(found, known -> {
+            int number = known.history().nextNumber();
+            AppVersion added = new AppVersion(
+                    id, number, user, now(), stored.digest(), stored.bytes(), stored.checked(), Optional.empty());
+            return known.withUploaders(Set.of(uploader)).with(known.history().with(added));
+        });
         AppVersion version =
                 changed.history().version(id).orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
-        audit(actor, Audit.EventType.PUBLISHED_CHANGED, changed, "uploaded", version.number());
+        auditChange(actor, changed, "uploaded", version.number());
         return version;
     }
 
     private Requirements inspect(Path bundle) throws PublishRefusal {
-        return parts.toolchain()
-                .inspect(BundleArchive.check(bundle, maxBundleBytes())
-                        .manifest()
-                        .orElseThrow(() ->
-                                new PublishRefusal(400, "the bundle has no manifest.json in its top-level directory")));
+        return toolchain.inspect(BundleArchive.check(bundle, maxBundleBytes())
+                .manifest()
+                .orElseThrow(
+                        () -> PublishRefusal.badRequest("the bundle has no manifest.json in its top-level directory")));
     }
 
     @Override
     public Deployment deploy(Actor actor, String app, OptionalInt version, boolean activates)
             throws PublishRefusal, InterruptedException {
         PublishedApp named = findChangeable(actor, app);
-        PublishedApp found = parts.shared()
-                .awaitPresent(() -> store.find(named.guid())
+        PublishedApp found = shared.awaitPresent(() -> store().find(named.guid())
                         .filter(it -> version.isEmpty()
                                 || it.history().version(version.getAsInt()).isPresent()))
                 .orElse(named);
@@ -374,17 +326,16 @@ public final class PublishedApps implements Publishing {
                         404,
                         "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT
                                 + " versions are kept"));
-        AppAddress address = AppAddress.of(parts.catalog().ownsAddress(found) ? found.app() : freeAddress(found));
-        found = parts.shared().change(found, known -> known.withAddress(address, store.writer()));
-        Deployment deployment =
-                parts.deployments().start(found, wanted, actor.who().person(), activates);
+        AppAddress address = AppAddress.of(catalog.ownsAddress(found) ? found.app() : freeAddress(found));
+        found = shared.change(found, known -> known.withAddress(address, store().writer()));
+        Deployment deployment = deployments.start(found, wanted, actor.who().person(), activates);
         audit(actor, Audit.EventType.PUBLISHED_DEPLOYED, found, activates ? "version" : "preview", wanted.number());
         return deployment;
     }
 
     /// Finds a new address for an app whose address now belongs to an app in the settings.
     private AppId freeAddress(PublishedApp app) {
-        Set<AppId> taken = parts.catalog().takenNames(app.guid(), app.publisher());
+        Set<AppId> taken = catalog.takenNames(app.guid(), app.publisher());
         return AppNames.of(app.names().name(), app.names().title(), taken).app();
     }
 
@@ -404,24 +355,29 @@ public final class PublishedApps implements Publishing {
             throws PublishRefusal, InterruptedException {
         requireGateway();
         Duration bounded = wait.compareTo(PublishService.MAX_WAIT) < 0 ? wait : PublishService.MAX_WAIT;
-        PublishedApp app = parts.shared()
-                .awaitPresent(() -> managed(who).stream()
+        PublishedApp app = shared.awaitPresent(() -> managed(who).stream()
                         .filter(it -> it.history().deployment(id).isPresent())
                         .findFirst())
                 .orElseThrow(() -> new PublishRefusal(404, "the deployment does not exist, or its app was deleted"));
-        return parts.deployments()
-                .task(app, app.history().deployment(id).orElseThrow(), Math.max(first, 0), bounded, isClient);
+        return deployments.task(app, app.history().deployment(id).orElseThrow(), Math.max(first, 0), bounded, isClient);
     }
 
     private Instant now() {
-        return parts.time().instant();
+        return time.instant();
+    }
+
+    private PublishedAppStore store() {
+        return shared.store();
+    }
+
+    private void auditChange(Actor actor, PublishedApp app, String name, Object value) {
+        audit(actor, Audit.EventType.PUBLISHED_CHANGED, app, name, value);
     }
 
     private void audit(Actor actor, Audit.EventType what, PublishedApp app, String name, Object value) {
-        parts.audit()
-                .note(Audit.Entry.of(what, actor.who().user(), Audit.Entry.OK)
-                        .with("app", app.app())
-                        .with(name, value)
-                        .withRequest(actor.head()));
+        audit.note(Audit.Entry.of(what, actor.who().user(), Audit.Entry.OK)
+                .with("app", app.app())
+                .with(name, value)
+                .withRequest(actor.head()));
     }
 }

@@ -104,10 +104,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
 
     /// Placement knows only an app's default version, so that version also determines whether previews use storage.
     private App app(PublishedApp app, Release release) {
-        return app(
-                app,
-                release,
-                Hosting.of(defaultRelease(app).orElse(release).runtime()).storage());
+        Hosting hosting = Hosting.of(defaultRelease(app).orElse(release).runtime());
+        return app(app, release, hosting.storage());
     }
 
     private App app(PublishedApp app, Release release, boolean hasStorage) {

@@ -6,55 +6,58 @@ import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.rpc.NodeServer;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.feature.publishing.legacy.LegacyApp;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Digest;
+import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 
 /// The calls between nodes that build published apps and transfer their files.
 public final class PublishingCalls {
     /// replaced by `START_BUILD`
-    public static final NodeCall<LegacyApp.Build, PublishMessages.BuildResponse> BUILD = new NodeCall<>(
+    public static final NodeCall<LegacyApp.Build, BuildResponse> BUILD = new NodeCall<>(
             "/v1/published/build",
             GATEWAYS,
             AGENTS,
             LegacyApp.Build.class,
-            PublishMessages.BuildResponse.class,
+            BuildResponse.class,
             PublishingCalls::legacyBuild);
 
-    public static final NodeCall<PublishMessages.Build, PublishMessages.BuildResponse> START_BUILD = new NodeCall<>(
-            "/v1/published/start-build",
-            GATEWAYS,
-            AGENTS,
-            PublishMessages.Build.class,
-            PublishMessages.BuildResponse.class,
-            PublishingCalls::build);
+    public static final NodeCall<Build, BuildResponse> START_BUILD = new NodeCall<>(
+            "/v1/published/start-build", GATEWAYS, AGENTS, Build.class, BuildResponse.class, PublishingCalls::build);
 
-    public static final NodeCall<PublishMessages.StatusRequest, PublishMessages.MaybeStatus> STATUS = new NodeCall<>(
-            "/v1/published/status",
-            GATEWAYS,
-            AGENTS,
-            PublishMessages.StatusRequest.class,
-            PublishMessages.MaybeStatus.class,
-            PublishingCalls::status);
+    public static final NodeCall<StatusRequest, MaybeStatus> STATUS = new NodeCall<>(
+            "/v1/published/status", GATEWAYS, AGENTS, StatusRequest.class, MaybeStatus.class, PublishingCalls::status);
 
-    public static final NodeCall<PublishMessages.ArchiveRequest, PublishMessages.MaybePiece> PIECE = new NodeCall<>(
-            "/v1/published/piece",
-            ANY,
-            ANY,
-            PublishMessages.ArchiveRequest.class,
-            PublishMessages.MaybePiece.class,
-            PublishingCalls::piece);
+    public static final NodeCall<ArchiveRequest, MaybePiece> PIECE = new NodeCall<>(
+            "/v1/published/piece", ANY, ANY, ArchiveRequest.class, MaybePiece.class, PublishingCalls::piece);
 
-    public static final NodeCall<Release, PublishMessages.HoldResponse> HOLD = new NodeCall<>(
-            "/v1/published/hold",
-            AGENTS,
-            ANY,
-            Release.class,
-            PublishMessages.HoldResponse.class,
-            PublishingCalls::hold);
+    public static final NodeCall<Release, HoldResponse> HOLD =
+            new NodeCall<>("/v1/published/hold", AGENTS, ANY, Release.class, HoldResponse.class, PublishingCalls::hold);
+
+    @RequiredFields
+    public record Build(PublishedApp app, Deployment deployment) {}
+
+    public record BuildResponse(Optional<String> why) {}
+
+    @RequiredFields
+    public record StatusRequest(String deployment, int first, long waitMillis) {}
+
+    public record MaybeStatus(Optional<PublishService.BuildStatus> status) {}
+
+    @RequiredFields
+    public record ArchiveRequest(Digest archive, long offset) {}
+
+    /// @param bytes a piece of the archive, encoded as Base64 in JSON
+    public record MaybePiece(Optional<byte[]> bytes) {}
+
+    public record HoldResponse(boolean whole) {}
 
     private PublishingCalls() {}
 
@@ -63,42 +66,33 @@ public final class PublishingCalls {
         protocol.addClient(PublishService.class, "published apps", RemotePublishing::new);
     }
 
-    private static PublishMessages.BuildResponse build(NodeServer server, Peer peer, PublishMessages.Build request)
+    private static BuildResponse build(NodeServer server, Peer peer, Build request)
             throws IOException, InterruptedException {
-        return new PublishMessages.BuildResponse(
-                server.api(PublishService.class).build(request.app(), request.deployment()));
+        return new BuildResponse(server.api(PublishService.class).build(request.app(), request.deployment()));
     }
 
-    private static PublishMessages.BuildResponse legacyBuild(NodeServer server, Peer peer, LegacyApp.Build request)
+    private static BuildResponse legacyBuild(NodeServer server, Peer peer, LegacyApp.Build request)
             throws IOException, InterruptedException {
         return build(
                 server,
                 peer,
-                new PublishMessages.Build(
-                        request.app().view(), request.deployment().current()));
+                new Build(request.app().view(), request.deployment().current()));
     }
 
-    private static PublishMessages.MaybeStatus status(
-            NodeServer server, Peer peer, PublishMessages.StatusRequest request)
+    private static MaybeStatus status(NodeServer server, Peer peer, StatusRequest request)
             throws IOException, InterruptedException {
-        Duration wait = bounded(request.waitMillis(), PublishService.MAX_WAIT);
-        return new PublishMessages.MaybeStatus(
+        Duration wait = Duration.ofMillis(Math.clamp(request.waitMillis(), 0, PublishService.MAX_WAIT.toMillis()));
+        return new MaybeStatus(
                 server.api(PublishService.class).status(request.deployment(), Math.max(0, request.first()), wait));
     }
 
-    private static PublishMessages.MaybePiece piece(
-            NodeServer server, Peer peer, PublishMessages.ArchiveRequest request)
+    private static MaybePiece piece(NodeServer server, Peer peer, ArchiveRequest request)
             throws IOException, InterruptedException {
-        return new PublishMessages.MaybePiece(
-                server.api(PublishService.class).piece(request.archive(), request.offset()));
+        return new MaybePiece(server.api(PublishService.class).piece(request.archive(), request.offset()));
     }
 
-    private static PublishMessages.HoldResponse hold(NodeServer server, Peer peer, Release request)
+    private static HoldResponse hold(NodeServer server, Peer peer, Release request)
             throws IOException, InterruptedException {
-        return new PublishMessages.HoldResponse(server.api(PublishService.class).fetchRelease(request));
-    }
-
-    private static Duration bounded(long millis, Duration max) {
-        return Duration.ofMillis(Math.clamp(millis, 0, max.toMillis()));
+        return new HoldResponse(server.api(PublishService.class).fetchRelease(request));
     }
 }

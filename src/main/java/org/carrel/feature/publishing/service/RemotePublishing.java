@@ -21,7 +21,7 @@ public record RemotePublishing(RemoteNode node) implements PublishService {
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws IOException, InterruptedException {
         try {
-            return node.call(PublishingCalls.START_BUILD, new PublishMessages.Build(app, deployment), TIMEOUT)
+            return node.call(PublishingCalls.START_BUILD, new PublishingCalls.Build(app, deployment), TIMEOUT)
                     .why();
         } catch (ErrorResponse error) {
             if (!error.isUnknownCall()) throw error;
@@ -33,16 +33,13 @@ public record RemotePublishing(RemoteNode node) implements PublishService {
     @Override
     public Optional<BuildStatus> status(String deployment, int first, Duration wait)
             throws IOException, InterruptedException {
-        return node.call(
-                        PublishingCalls.STATUS,
-                        new PublishMessages.StatusRequest(deployment, first, wait.toMillis()),
-                        wait.plus(TIMEOUT))
-                .status();
+        var request = new PublishingCalls.StatusRequest(deployment, first, wait.toMillis());
+        return node.call(PublishingCalls.STATUS, request, wait.plus(TIMEOUT)).status();
     }
 
     @Override
     public Optional<byte[]> piece(Digest archive, long offset) throws IOException, InterruptedException {
-        return node.call(PublishingCalls.PIECE, new PublishMessages.ArchiveRequest(archive, offset), PIECE_TIMEOUT)
+        return node.call(PublishingCalls.PIECE, new PublishingCalls.ArchiveRequest(archive, offset), PIECE_TIMEOUT)
                 .bytes();
     }
 

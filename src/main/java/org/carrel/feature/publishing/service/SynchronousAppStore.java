@@ -51,9 +51,9 @@ public record SynchronousAppStore(PublishedAppStore store, PublishPeers others) 
         try {
             changed = write.run();
         } catch (WriteRefused refused) {
-            throw new PublishRefusal(409, String.valueOf(refused.getMessage()));
+            throw PublishRefusal.conflict(String.valueOf(refused.getMessage()));
         } catch (IllegalArgumentException invalid) {
-            throw new PublishRefusal(400, String.valueOf(invalid.getMessage()));
+            throw PublishRefusal.badRequest(String.valueOf(invalid.getMessage()));
         } catch (IOException disk) {
             throw new PublishRefusal(
                     507,

@@ -119,8 +119,8 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
         List<String> lines = sessions.log(id, MAX_LOG_LINES);
         if (lines.isEmpty() && end instanceof End.Failed failed) lines = failed.lastLines();
         lines.forEach(log::output);
-        return new PublishRefusal(
-                400, "the app failed to start: " + cause(lines).orElse(end.sentence()));
+        return PublishRefusal.badRequest(
+                "the app failed to start: " + cause(lines).orElse(end.sentence()));
     }
 
     /// Extracts the last R or Python error from a log, including R's indented continuation lines.

@@ -14,15 +14,7 @@ import org.carrel.feature.publishing.service.Publishing;
 
 /// Converts published apps into their REST representation, which never includes digests, releases or the values of
 /// variables.
-public final class PublishedMapper {
-    private final Publishing publishing;
-    private final AppCatalog catalog;
-
-    public PublishedMapper(Publishing publishing, AppCatalog catalog) {
-        this.publishing = publishing;
-        this.catalog = catalog;
-    }
-
+public record PublishedMapper(Publishing publishing, AppCatalog catalog) {
     PublishedSummary summary(PublishedApp app) {
         List<Deployment> deployments = app.history().deployments();
         return new PublishedSummary(

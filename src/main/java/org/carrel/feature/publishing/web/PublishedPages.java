@@ -103,37 +103,22 @@ public record PublishedPages(
         Me me = responses.me(request, principal);
         boolean mayPublish = publishing.mayPublish(principal);
         long maxBytes = publishing.maxBundleBytes();
+        String title = responses.title();
+        boolean pathMode = publishing.isPathMode();
+        boolean isolated = links.isIsolated(request);
+        if (path.equals(LIST))
+            return responses.page(
+                    request,
+                    new PublishedListFacts(title, me, mayPublish, maxBytes, password, reauthenticationUrl, isolated));
         try {
-            PageFacts facts = path.equals(LIST)
-                    ? new PublishedListFacts(
-                            responses.title(),
-                            me,
-                            mayPublish,
-                            maxBytes,
-                            password,
-                            reauthenticationUrl,
-                            links.isIsolated(request))
-                    : new PublishedAppFacts(
-                            responses.title(),
-                            me,
-                            guid(path, principal),
-                            publishing.isPathMode(),
-                            mayPublish,
-                            maxBytes,
-                            password,
-                            reauthenticationUrl,
-                            links.isIsolated(request));
+            // Further segments are ignored, because clients append `/access`, `/logs` or `/draft/…`.
+            String name = path.substring(LIST.length() + 1).split("/", 2)[0];
+            String guid = publishing.find(principal, name).guid();
+            PageFacts facts = new PublishedAppFacts(
+                    title, me, guid, pathMode, mayPublish, maxBytes, password, reauthenticationUrl, isolated);
             return responses.page(request, facts);
         } catch (PublishRefusal none) {
             return responses.notFound(request);
         }
-    }
-
-    /// Resolves the app's GUID from the path. Further segments are ignored, because clients append `/access`,
-    /// `/logs` or `/draft/…`.
-    private String guid(String path, Principal principal) throws PublishRefusal {
-        return publishing
-                .find(principal, path.substring(LIST.length() + 1).split("/", 2)[0])
-                .guid();
     }
 }

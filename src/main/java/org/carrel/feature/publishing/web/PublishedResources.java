@@ -126,32 +126,23 @@ public record PublishedResources(
                         .fails(404, NOT_FOUND + ", or the deployment does not exist")
                         .fails(409, NOT_A_GATEWAY)
                         .handledBy(mapRefusals(this::log)),
-                mutatingRoute(Route.post(
-                                APP_PATH + "/permissions",
-                                "permitPublished",
-                                "Set who owns a published app and who can open it"))
+                updateRoute("/permissions", "permitPublished", "Set who owns a published app and who can open it")
                         .requestBody(PublishedPermissionsRequest.class)
-                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::setPermissions)),
-                mutatingRoute(Route.post(
-                                APP_PATH + "/variables",
+                updateRoute(
+                                "/variables",
                                 "setVariables",
-                                "Set or remove an app's secret variables; changes apply to new sessions"))
+                                "Set or remove an app's secret variables; changes apply to new sessions")
                         .requestBody(PublishedVariablesRequest.class)
-                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::setVariables)),
-                mutatingRoute(
-                                Route.post(
-                                        APP_PATH + "/title",
-                                        "renamePublished",
-                                        "Rename a published app. If the app has already been deployed, its URL does not change"))
+                updateRoute(
+                                "/title",
+                                "renamePublished",
+                                "Rename a published app. If the app has already been deployed, its URL does not change")
                         .requestBody(PublishedNamesRequest.class)
-                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::rename)),
-                mutatingRoute(Route.post(
-                                APP_PATH + "/description", "describePublished", "Set the description on an app's tile"))
+                updateRoute("/description", "describePublished", "Set the description on an app's tile")
                         .requestBody(PublishedDescriptionRequest.class)
-                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::describe)),
                 mutatingRoute(Route.delete(
                                 APP_PATH + "/sessions/{id}",
@@ -168,18 +159,22 @@ public record PublishedResources(
                         .answersList(GroupInfo.class, "the groups, sorted by name")
                         .fails(404, NOT_FOUND)
                         .handledBy(mapRefusals(this::groups)),
-                mutatingRoute(Route.post(
-                                APP_PATH + "/trust",
+                updateRoute(
+                                "/trust",
                                 "trustPublished",
                                 "Mark a published app as trusted (administrators only). A"
-                                        + " trusted app is allowed to use the same host name as the portal"))
+                                        + " trusted app is allowed to use the same host name as the portal")
                         .requestBody(PublishedTrustRequest.class)
-                        .answers(200, PublishedInfo.class, "the updated app")
                         .handledBy(mapRefusals(this::trust)));
     }
 
     private static Route.Builder mutatingRoute(Route.Builder route) {
         return route.requires(AccessRule.PUBLISH).fails(404, NOT_FOUND).fails(409, NOT_A_GATEWAY);
+    }
+
+    private static Route.Builder updateRoute(String subpath, String id, String summary) {
+        return mutatingRoute(Route.post(APP_PATH + subpath, id, summary))
+                .answers(200, PublishedInfo.class, "the updated app");
     }
 
     private static Route.Resource mapRefusals(PublishHandler resource) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.carrel.auth.Account;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFileContent;
 import org.carrel.domain.user.UserId;
@@ -73,25 +74,18 @@ public record Roster(
     private static Roster ofUsersFile(String text) throws UnreadableException {
         UsersFileContent lines = UsersFileContent.parse(text);
         List<Person> people = lines.entries().values().stream()
-                .map(it -> new Person(
-                        0,
-                        it.account().user(),
-                        false,
-                        UserProfile.NONE,
-                        it.account().groups(),
-                        Optional.of(it.hash()),
-                        List.of()))
+                .map(it -> person(it.account(), it.hash()))
                 .sorted((one, other) -> one.user().compareTo(other.user()))
                 .toList();
         if (people.size() > MAX_PEOPLE) throw tooMany();
-        return new Roster(
-                people,
-                lines.faults().stream()
-                        .map(it -> new Skipped(it.line(), it.what()))
-                        .toList(),
-                "",
-                0,
-                List.of());
+        List<Skipped> skipped = lines.faults().stream()
+                .map(it -> new Skipped(it.line(), it.what()))
+                .toList();
+        return new Roster(people, skipped, "", 0, List.of());
+    }
+
+    private static Person person(Account account, PasswordHash hash) {
+        return new Person(0, account.user(), false, UserProfile.NONE, account.groups(), Optional.of(hash), List.of());
     }
 
     static UnreadableException tooMany() {

@@ -87,15 +87,10 @@ final class RosterBuilder {
     /// Merges the entry with earlier rows for the same user, because some lists have one row per group membership.
     private Person combined(UserId user, Entry entry) {
         Person before = people.get(user);
+        boolean derived = entry.login().isEmpty();
         if (before == null)
             return new Person(
-                    entry.line(),
-                    user,
-                    entry.login().isEmpty(),
-                    entry.profile(),
-                    entry.groups(),
-                    Optional.empty(),
-                    entry.notes());
+                    entry.line(), user, derived, entry.profile(), entry.groups(), Optional.empty(), entry.notes());
         Set<String> groups = new TreeSet<>(before.groups());
         groups.addAll(entry.groups());
         List<String> notes = Stream.of(
@@ -103,14 +98,8 @@ final class RosterBuilder {
                 .flatMap(List::stream)
                 .limit(MAX_NOTES)
                 .toList();
-        return new Person(
-                before.line(),
-                user,
-                before.derived(),
-                before.profile().or(entry.profile()),
-                groups,
-                Optional.empty(),
-                notes);
+        UserProfile profile = before.profile().or(entry.profile());
+        return new Person(before.line(), user, before.derived(), profile, groups, Optional.empty(), notes);
     }
 
     void skip(int line, String reason) {

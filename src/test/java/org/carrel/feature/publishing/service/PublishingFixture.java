@@ -173,7 +173,7 @@ final class PublishingFixture implements AutoCloseable {
                     new ObsoleteAppSessions(catalog, agent, agent));
             SynchronousAppStore shared = new SynchronousAppStore(appStore, others);
             deployments = new Deployments(new Deployments.Parts(name, true, shared, archives, rules, clock));
-            publishing = replicating(new PublishedApps(new PublishedApps.Parts(
+            publishing = replicating(new PublishedApps(
                     shared,
                     catalog,
                     archives,
@@ -182,7 +182,7 @@ final class PublishingFixture implements AutoCloseable {
                     agent,
                     new PublishedApps.Policy(rules, () -> true, pathMode),
                     audit::add,
-                    clock)));
+                    clock));
         }
 
         /// Returns the contents of the `app.R` that a session with this key would run on this node.
