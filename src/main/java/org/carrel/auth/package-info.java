@@ -1,3 +1,3 @@
-/// Proves who sends a request: cookies, tokens, and the ways to sign in (`Authenticator`). Begin with
-/// `RequestAuthenticator` for a request, with `SignInService` for a password; `Auth` opens everything together.
+/// Authenticates requests by cookie or token, and signs users in. Start with `RequestAuthenticator` for a request, or
+/// with `SignInService` for a password, which an `Authenticator` checks. `Auth` creates these components.
 package org.carrel.auth;

@@ -1,3 +1,3 @@
-/// Commands that ask a running Carrel over its REST interface, one file each.
-/// `CarrelCommand` lists them; commands that start something are in `command`.
+/// The commands that call a running Carrel through its REST API, one class for each command. Start with
+/// `CarrelCommand`, which lists them. The commands that start or set up a server are in `server.command`.
 package org.carrel.cli;

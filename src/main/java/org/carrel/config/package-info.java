@@ -1,4 +1,4 @@
-/// The settings file: read with line numbers (`YamlTreeParser`), given meaning (`SettingsReader` and its siblings),
-/// laid over with variables and flags (`SettingsOverrides`), and followed while it changes. Settings of other systems
-/// are translated here too (`ShinyProxyImporter`, `ShinyServerImporter`, `PoolEnvImporter`).
+/// Loads the settings file. Start with `Settings` and `SettingsReader`; each feature reads its own `SettingsSection`.
+/// `SettingsOverrides` applies environment variables and flags, and `LiveAppCatalog` reloads the files when they
+/// change.
 package org.carrel.config;

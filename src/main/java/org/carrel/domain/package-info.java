@@ -1,4 +1,4 @@
-/// Values and decisions without a clock, a thread, a file or a socket, so that every one can be tested and
-/// simulated. State machines take an event and answer with a new state and effects; the folders above carry those
-/// out.
+/// Values and decisions that use no clocks, threads, files or sockets, so that all of them can be tested and
+/// simulated. A state machine takes an event and returns a new state and effects, which other packages execute. Start
+/// with `Session` and `NodeState`.
 package org.carrel.domain;

@@ -1,24 +1,24 @@
-/// The data plane: one listener for the portal's pages and for the traffic of every session.
+/// The reverse proxy, which serves the portal and the traffic of all sessions on one listener. A request takes these
+/// steps:
 ///
-/// A request goes down through these classes, in this order:
+/// 1. `Gateway` accepts the connection on a Netty event loop. Each loop keeps its state in a `GatewayWorker`.
+/// 2. `ClientConnection` reads the request. `RequestReader` splits heads from bodies, and `RawRequest` parses a head.
+/// 3. `RequestRouter` gets the user from `ClientIdentity` and the destination from `Addresses`. It returns a
+///    `RoutingDecision`, but does not act on it.
+/// 4. `ClientConnection` uses `ResponseEncoder` for a direct reply, `PageExchange` for a page, or `ReverseProxy` for
+///    a session.
+/// 5. `ReverseProxy` finds the user's `HeldLease` for the session, or requests a lease through `PendingAdmission`.
+/// 6. `ProxyExchange` sends the request over an idle `UpstreamConnection` of the lease, or over a new one from
+///    `UpstreamDialer`. `HeadRewriters` rewrites the headers.
+/// 7. `UpstreamConnection` writes the response to the `GatewayClient`. A `Relay` takes over after status 101, and
+///    `SplicePipe` moves large bodies where possible.
 ///
-/// 1. `Gateway` accepts the connection on an event loop. What a loop has for itself is its `GatewayWorker`.
-/// 2. `ClientConnection` reads: `RequestReader` cuts heads and bodies, `RawRequest` says what a head means.
-/// 3. `RequestRouter` decides: `ClientIdentity` knows who asks, `Addresses` where the address leads. The result is a
-///    `RoutingDecision`, a value; nothing has been done yet.
-/// 4. `ClientConnection` sees to it: `ResponseEncoder` for a reply, `PageExchange` for a page, `ReverseProxy` for a
-/// session.
-/// 5. `ReverseProxy` finds the `HeldLease` by which this user's traffic may go there, or has `PendingAdmission` ask.
-/// 6. `ProxyExchange` takes an idle `UpstreamConnection` of the lease, or has `UpstreamDialer` open one, and sends the
-/// request. `HeadRewriters` says how heads change on their way.
-/// 7. `UpstreamConnection` reads the answer and writes it to the `GatewayClient`. After a 101 a `Relay` passes bytes
-/// on. A large body is left to `SplicePipe` where it can be.
-///
-/// In HTTP/2 a `ClientStream` of a `MultiplexedConnection` stands where `ClientConnection` does. It may wait at the
+/// In HTTP/2, a `ClientStream` of a `MultiplexedConnection` replaces `ClientConnection`. A stream may wait at the
 /// `StreamGate` before step 3, and in the lease's `UpstreamQueue` in step 6.
 ///
-/// What is written leaves with `DeferredFlushes`; `CoalescingSelectStrategy` says when the loop looks for events again.
+/// `DeferredFlushes` flushes the writes, and `CoalescingSelectStrategy` decides when a loop polls for events again.
 ///
-/// Nobody knows who called: a class reports back by a small interface, its own `Caller` or `GatewayClient`. Nothing in
-/// here blocks an event loop; what may block runs on virtual threads and comes back to its loop.
+/// No class depends on its caller. It reports back through a small interface, such as `GatewayClient`. An event loop
+/// must never block or take a lock that is held during I/O. Blocking work runs on a virtual thread, and returns its
+/// result to the loop.
 package org.carrel.gateway;

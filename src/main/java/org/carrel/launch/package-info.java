@@ -1,3 +1,3 @@
-/// What turns a plan into a running workload, and finds it again after any restart.
-/// `Launcher` is the contract for sessions, `MachineEngine` that for rented machines.
+/// Starts sessions' workloads, and finds them again after Carrel restarts. Start with `Launcher`, which also lists
+/// the optional capabilities. The implementations are in `process` and `docker`.
 package org.carrel.launch;

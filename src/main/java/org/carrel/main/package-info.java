@@ -1,3 +1,3 @@
-/// The program's entry.
-/// `Main` names every command; what a running Carrel is made of is in `server`.
+/// Carrel's entry point. `Main` assembles the commands, and `Features` lists the optional features. The components of
+/// a running node are connected in `server`.
 package org.carrel.main;

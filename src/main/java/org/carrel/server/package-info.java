@@ -1,4 +1,3 @@
-/// What runs in one Carrel, and in which order it opens and closes.
-/// Begin with `Server`; `ServerProcess` holds it until a signal or a successor ends it, `KindRegistry` lists the
-/// kinds of apps.
+/// Opens the components of a node in order, and closes them in reverse. Start with `Server`. Optional features plug
+/// in through `Feature`, and `KindRegistry` lists the kinds of apps.
 package org.carrel.server;

@@ -1,3 +1,3 @@
-/// The interfaces by which agent, gateway, placement and pages meet without knowing each other.
-/// `Node` is what one machine can be asked, near or far; `View` is what this node knows of all sessions.
+/// The interfaces through which the agent, placement, the gateway and the web layer work with sessions, without
+/// depending on each other. Start with `Starts` for new sessions and `Sessions` for existing ones.
 package org.carrel.session;

@@ -1,3 +1,3 @@
-/// Sign-in by a file of users with hashed passwords, which is read again when it changes.
-/// `FileAuthenticator` is the model for another way to sign in.
+/// Signs users in against a file of hashed passwords, which is reloaded when it changes. Start with
+/// `FileAuthenticator`, which is also a good model for a new sign-in method.
 package org.carrel.auth.file;

@@ -1,2 +1,3 @@
-/// What trusted proxies say in headers of people whom they have signed in. Begin with `HeaderProviders`.
+/// Reads a user's identity from the headers of a trusted proxy that has signed the user in. Start with
+/// `HeaderProviders`.
 package org.carrel.auth.header;

@@ -1,3 +1,4 @@
-/// People of a directory: OpenLDAP, Active Directory and others that speak LDAP (RFC 4511). Begin with `LdapProvider`.
-/// Its library lies beside the class path, in `lib/ldap`: only `PasswordProvider` opens this package.
+/// Signs users in against an LDAP directory (RFC 4511), such as OpenLDAP or Active Directory. Start with
+/// `LdapProvider`. The LDAP library is in `lib/ldap`, outside the class path, so only `PasswordProvider` may load
+/// this package.
 package org.carrel.auth.ldap;

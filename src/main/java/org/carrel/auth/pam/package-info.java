@@ -1,3 +1,4 @@
-/// Accounts of the machine, by PAM. Begin with `PamProvider`. Modules of PAM are foreign code that needs root, and may
-/// hang or crash: they run in a process of their own (`PamProcess`, with `PamMain` at its other end).
+/// Signs users in to the machine's accounts through PAM. Start with `PamProvider`. PAM modules are third-party code
+/// that needs root and may hang or crash, so `PamProcess` runs them in a separate process, whose entry point is
+/// `PamMain`.
 package org.carrel.auth.pam;

@@ -1,3 +1,4 @@
-/// Users whom no file names, known on every node: who signed in by a provider, and who was added here.
-/// Begin with `UserRegistry`. Providers call `Enrolments.enrol`; who administers users calls `UserService`.
+/// The replicated registry of users whom an administrator added or who signed in through an identity provider. Start
+/// with `UserRegistry`. Providers add users through `Enrolments`, and administrators manage users through
+/// `UserService`.
 package org.carrel.auth.registry;

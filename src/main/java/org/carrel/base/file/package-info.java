@@ -1,4 +1,4 @@
-/// Files on disk that must be whole after any crash, disks that hang, and libraries that lie beside the program's own.
-/// It needs nothing of the other packages, and each of them may use it.
+/// Utilities for files. `AtomicFile` keeps a file intact after a crash, `FileTimeouts` protects against disks that
+/// hang, and `OptionalLibrary` loads libraries from outside the class path.
 @org.jspecify.annotations.NullMarked
 package org.carrel.base.file;

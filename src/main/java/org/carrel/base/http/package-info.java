@@ -1,3 +1,3 @@
-/// Requests, answers and handlers, as pages and the REST interface are written against them.
-/// The listener behind them is in `gateway`.
+/// The HTTP types that pages and the REST API use. Start with `Handler`, which turns a `Request` into an `Answer`.
+/// The listener that calls the handlers is in `gateway`.
 package org.carrel.base.http;

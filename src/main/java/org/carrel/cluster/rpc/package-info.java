@@ -1,3 +1,7 @@
-/// The other nodes of the cluster: what this one asks them and answers them (`NodeCalls` is the table of it), and what
-/// it knows of their sessions, sign-outs and tokens. `door` carries the bytes.
+/// The calls between nodes, and this node's copy of the other nodes' session lists. Start with `NodeCalls`, which
+/// lists the core's calls. `RemoteNode` makes the calls, `NodeServer` handles them, and `cluster.transport` carries
+/// them.
+///
+/// Incoming calls run on virtual threads. A `PeerPoller` uses one virtual thread for each peer, and checks the list
+/// of peers once per second.
 package org.carrel.cluster.rpc;

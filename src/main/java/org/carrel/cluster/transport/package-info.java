@@ -1,4 +1,4 @@
-/// The mutually authenticated port between nodes: other nodes' gateways reach this node's sessions and its agent
-/// through it, and this node's gateway reaches theirs.
+/// The peer port and the mutual TLS connections between nodes. Start with `PeerServer`, which accepts connections.
+/// `PeerCalls` calls other nodes, and `RemoteConnections` connects this node's gateway to their sessions.
 @org.jspecify.annotations.NullMarked
 package org.carrel.cluster.transport;

@@ -1,3 +1,4 @@
-/// Who belongs to the cluster: its key directory, each node's identity and certificate, and TLS both ways between them.
+/// The cluster key, each node's identity and certificate, and the mutual TLS that proves membership. Start with
+/// `ClusterTrust`.
 @org.jspecify.annotations.NullMarked
 package org.carrel.cluster.trust;

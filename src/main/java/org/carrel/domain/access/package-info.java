@@ -1,3 +1,3 @@
-/// Decides who may do what. Start with `AccessPolicy`: the portal, the REST API, the compatibility APIs, session
-/// traffic and fronts all ask it, and it denies whatever no rule allows (docs/adr/0060).
+/// Makes every access decision (ADR 60). Start with `AccessPolicy`, which denies whatever no rule allows. It covers
+/// the portal, the REST API, the compatibility APIs, session traffic and fronts.
 package org.carrel.domain.access;

@@ -1,3 +1,3 @@
-/// An entry of the catalog: what is started, for whom, with how much, and in which way.
-/// `App` holds it all; everything else here is a part of it.
+/// The definition of an app: what it runs, who may use it, which resources it gets and how it starts. Start with
+/// `App`, of which most other types here are components.
 package org.carrel.domain.app;

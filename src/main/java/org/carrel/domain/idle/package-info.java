@@ -1,3 +1,3 @@
-/// When a session counts as unused, and what happens then.
-/// `IdlePolicy` is what an app says, `IdleDecision` decides and gives the reason.
+/// Decides when a session is idle and what happens to it then. Start with `IdleDecision`, which applies an app's
+/// `IdlePolicy` and gives the reason for its result.
 package org.carrel.domain.idle;

@@ -1,3 +1,3 @@
-/// What is known of a kind of app without its driver: its name, and how a proxy treats it.
-/// The drivers are in `kind`.
+/// The properties of a kind of app that are needed without its driver, such as its `KindId` and `ProxyRules`. The
+/// drivers are in `session.kind`.
 package org.carrel.domain.kind;

@@ -1,3 +1,3 @@
-/// What every part needs to know of a machine: names, addresses, endpoints, and what it has to give.
-/// Only values, which need nothing else.
+/// Basic values that describe a machine: its name, addresses and resources. Start with `NodeId`, `Endpoint` and
+/// `Capacity`.
 package org.carrel.domain.machine;

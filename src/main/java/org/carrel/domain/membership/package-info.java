@@ -1,3 +1,3 @@
-/// How nodes become one cluster, and how two clusters of one key become one again.
-/// `ClusterFormation` decides from all that a node knows whether it joins, founds, merges or waits.
+/// Decides how nodes form a cluster, and how two clusters with the same key merge. Start with `ClusterFormation`,
+/// which decides whether a node joins, founds a cluster, merges or waits.
 package org.carrel.domain.membership;

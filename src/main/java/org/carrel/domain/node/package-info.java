@@ -1,3 +1,3 @@
-/// All that one node decides about its sessions: room, order, starts, ends, seats.
-/// Begin with `NodeState.on`: an event goes in, a new state, answers and effects come out.
+/// A node's decisions about its sessions: capacity, queuing, starts, stops and seats. Start with `NodeState.on`,
+/// which takes an event and returns a new state, responses and effects.
 package org.carrel.domain.node;

@@ -1,4 +1,4 @@
-/// How the node for a new session is found, so that no key is begun twice: a lock for each key (`KeyLock`), a look at
-/// the nodes, a reservation on the best. `PlacementState` is one begin as its gateway sees it; `PlacementStrategy`
-/// ranks the nodes that have room.
+/// Chooses the node for a new session, and prevents two sessions from starting with the same key. Start with
+/// `PlacementState`, which takes the `KeyLock`, asks the nodes for capacity, and makes a reservation on the best
+/// node. `PlacementStrategy` ranks the nodes that have capacity.
 package org.carrel.domain.placement;

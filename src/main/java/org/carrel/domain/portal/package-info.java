@@ -1,2 +1,2 @@
-/// What the portal shows of the house that runs it: name, colour and logo, and notices to all users.
+/// The name, color and logo of the organization that operates the portal. Start with `Branding`.
 package org.carrel.domain.portal;

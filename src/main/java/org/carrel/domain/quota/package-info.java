@@ -1,3 +1,3 @@
-/// How much users may have: sessions at once, and hours in a week, for a user, a group or an app.
-/// `QuotaDecider` counts for the whole cluster.
+/// Limits on concurrent sessions and weekly hours for a user, a group or an app. Start with `QuotaDecider`, which
+/// counts sessions for the whole cluster.
 package org.carrel.domain.quota;

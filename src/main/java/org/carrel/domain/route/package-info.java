@@ -1,3 +1,3 @@
-/// Where an address leads, before anybody asked who is there.
-/// `Addresses.locate` is the one place that knows the shape of host names and paths.
+/// Maps a URL to its `Destination`, regardless of who sent the request. Start with `Addresses.locate`, which is the
+/// only code that interprets the structure of host names and paths.
 package org.carrel.domain.route;

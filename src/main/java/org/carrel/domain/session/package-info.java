@@ -1,3 +1,3 @@
-/// One instance of an app from its reservation to its end, and the key by which there is at most one.
-/// `SessionState` lists the states and the moves between them.
+/// Describes a `Session` from its reservation to its end. Each `SessionKey` has at most one live session. Start with
+/// `SessionState`, which lists the states and their transitions.
 package org.carrel.domain.session;

@@ -1,2 +1,3 @@
-/// Whom the owner of a session lets in beside themselves. `Sharing` holds it and decides every change.
+/// Tracks the users with whom an owner shares a session. Start with `Sharing`, which holds the state and decides
+/// every change.
 package org.carrel.domain.sharing;

@@ -1,3 +1,3 @@
-/// Who people are to Carrel: names, and what a proof allows.
-/// How somebody proves it is in `auth`.
+/// Users' names and accounts, and the scopes that a credential grants. Start with `Principal` and `AccountId`.
+/// Authentication itself is in `auth`.
 package org.carrel.domain.user;

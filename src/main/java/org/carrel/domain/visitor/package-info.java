@@ -1,3 +1,3 @@
-/// People without an account: how many there may be at once, and who waits.
-/// `VisitorQueue` lets them in.
+/// Limits the number of concurrent visitors, who use apps without an account. Start with `VisitorQueue`, which
+/// decides who is admitted and who waits.
 package org.carrel.domain.visitor;

@@ -1,2 +1,3 @@
-/// Tells administrators what happened to the machines of the cluster. `NodeOutageDetector` decides, `Notifier` sends.
+/// Notifies administrators by webhook or email when a node stops responding. Start with `AlertsFeature`.
+/// `NodeOutageDetector` decides what to report, and `Notifier` sends the notification.
 package org.carrel.feature.alerts;

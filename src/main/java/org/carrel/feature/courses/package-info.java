@@ -1,3 +1,4 @@
-/// Courses: kept on all nodes (`CourseStore`), prepared for (`CourseCatalog`), and told of before (`CoursePlanner`) and
-/// after (`CourseAttendance`).
+/// Schedules courses, and prepares the cluster for their meetings. Start with `CoursesFeature`. `CourseStore` keeps
+/// courses on all nodes, `CourseCapacityForecaster` checks capacity in advance, `CourseWarmingCatalog` adds warm
+/// sessions, and `CourseAttendance` reports who attended.
 package org.carrel.feature.courses;

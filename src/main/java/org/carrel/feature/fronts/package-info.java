@@ -1,11 +1,10 @@
-/// Ports where services are reached that don't speak HTTP: one connection of a client, one of a copy, on whichever
-/// node.
+/// Provides TCP ports for services that do not use HTTP, such as Rserve. Each client connection gets its own
+/// connection to a replica, which may be on any node. Start with `FrontsFeature`.
 ///
-/// ```
-/// client -> Front: from an allowed address? room?  -> else closed, or told that nothing is available
-///        -> ConnectionBalancer: the ready copy with the fewest of ours -> lease -> Reach (door)
-///        -> all have as many as they may: in line, first come first served, for as long as the front waits
-///        -> QapStream both ways: bytes pass untouched, commands that would end the server don't
-/// ```
+/// 1. `Front` rejects a client if its address is not allowed or the front is full.
+/// 2. `ConnectionBalancer` picks the ready replica with the fewest connections from this front. If all replicas are
+///    full, clients wait in order of arrival until they time out.
+/// 3. `FrontConnection` connects to the replica under a lease, through the peer port if necessary.
+/// 4. `QapStream` forwards bytes unchanged, but blocks commands that would shut down the server.
 @org.jspecify.annotations.NullMarked
 package org.carrel.feature.fronts;

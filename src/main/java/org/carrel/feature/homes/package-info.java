@@ -1,9 +1,12 @@
-/// Where users' files are, how they move, and how they survive the loss of a disk (ADR 18). The decisions are in
-/// `domain.home`.
+/// Locates and moves users' home directories, and replicates them so that they survive the loss of a disk (ADR 18).
+/// Start with `HomesFeature`. The decisions are in `model` and `domain.home`.
 ///
-/// * `HomeRegistry` knows each home's node, and `LocalHomes` answers for placements.
+/// * `HomeRegistry` records each home's node, and `LocalHomes` provides these locations to placement.
 /// * `LocalHomeService` moves homes.
-/// * `Replicator` checks this node's homes and sends them. `LocalReplicaService` receives and stores the replicas of
-///   others.
-/// * `HomeReconciler` sets aside the copies that are in the wrong place or whose account is gone, and returns them.
+/// * `Replicator` checks this node's homes at least every 15 seconds, and sends them on virtual threads.
+/// * `LocalReplicaService` stores the replicas of other nodes' homes, and deletes expired snapshots.
+/// * `HomeReconciler` sets aside copies that are misplaced or whose account is gone, and returns copies to their
+///   owners.
+///
+/// The periodic work of the last three runs on the threads `replicas`, `snapshots` and `homes`.
 package org.carrel.feature.homes;

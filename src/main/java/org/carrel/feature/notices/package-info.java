@@ -1,2 +1,3 @@
-/// The notices that all users see. Start at `NoticeBoard`.
+/// Shows all users a banner, which comes from the settings or from an administrator. Start with `NoticesFeature`, and
+/// then read `NoticeBoard`.
 package org.carrel.feature.notices;

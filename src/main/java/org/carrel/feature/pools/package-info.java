@@ -1,8 +1,10 @@
-/// Carries out what `domain/pool` decides, for each pool of the settings; and the agent inside a machine.
+/// Manages pools of cloud machines, and assigns the machines to users. Start with `PoolsFeature`.
 ///
-///     ManagedPools ── PoolController (one thread decides, keeps nothing) ── MachineEngine: list, launch, end, tag
-///        │                └─ MachineAgent ──┬── RemoteMachineAgent ──HTTP, signed──> inside/OwnershipKeeper
-///        │                                  └── AgentlessMachine: looks at the machine's web port
-///        └─ PoolOverrides: what administrators changed
+/// * `ManagedPools` runs a `PoolController` for each pool, and `PoolOverrides` holds administrators' changes.
+/// * A controller stores nothing. One virtual thread makes its decisions with `PoolState`, and other threads make its
+///   calls.
+/// * A `MachineEngine` lists, launches, tags and terminates machines.
+/// * A `MachineAgent` contacts one machine. `RemoteMachineAgent` sends signed HTTP requests to the machine's
+///   `PoolMachineAgentServer`, whereas `AgentlessMachine` probes the machine's web port.
 @org.jspecify.annotations.NullMarked
 package org.carrel.feature.pools;

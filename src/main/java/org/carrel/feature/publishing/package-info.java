@@ -1,4 +1,11 @@
-/// Apps that users publish. `PublishedAppStore` holds their records on every node, `PublishedApps` changes them, and
-/// `PublishedCatalog` offers them. A bundle goes from `ArchiveStore` through `BuildRunner` to a release, which
-/// `ReleaseFetcher` copies to every node; `Deployments` tracks the progress. `build/` contains what R and Python need.
+/// Lets users upload, build and deploy their own apps. Start with `PublishingFeature`. An upload arrives through
+/// `connect` or `web`, and takes these steps:
+///
+/// 1. `PublishedApps` checks permissions and changes the app's record, which `PublishedAppStore` keeps on every node.
+/// 2. `BundleArchive` validates the bundle, and `ArchiveStore` stores it.
+/// 3. `Deployments` chooses a node for the build and tracks the progress.
+/// 4. On that node, `BuildRunner` builds a release with `LocalToolchain`, which runs each step under a single-use
+///    account. `TrialStart` checks that a real session responds.
+/// 5. `ReleaseDistribution` makes each other node's `ReleaseFetcher` download the release.
+/// 6. `PublishedCatalog` offers the live version to new sessions.
 package org.carrel.feature.publishing;

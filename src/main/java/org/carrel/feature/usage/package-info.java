@@ -1,3 +1,3 @@
-/// What must be known later: who did what, and who used what. Nothing here is needed to serve, and nothing
-/// here stops anybody who serves.
+/// Records who used which app and for how long, and reports that usage. Start with `UsageFeature` and `UsageLedger`.
+/// Each node writes its own `LocalLedger`, and a failure to record usage does not interrupt sessions.
 package org.carrel.feature.usage;

@@ -1,2 +1,3 @@
-/// HTTP/1 as bytes: strict heads, body framing, and the rewriting of heads on their way. No channels, no threads.
+/// Parses HTTP/1 heads strictly, tracks body framing, and rewrites headers. The code works on bytes and uses no
+/// channels or threads. Start with `RawRequest` and `RequestRewrite`.
 package org.carrel.gateway.http1;

@@ -1,8 +1,7 @@
-/// HTTP/2 toward browsers, without a word about where requests go. Source: RFC 9113 and, for fields, RFC 7541.
+/// Implements HTTP/2 for browsers (RFC 9113 and RFC 7541), independently of routing. Start with `ServerConnection`,
+/// which tracks the state of a connection's streams.
 ///
-/// Begin at `ServerConnection`, which keeps the states of a connection's streams. Netty cuts frames and decodes
-/// fields; `RequestFields` makes of those the head that an HTTP/1.1 client would have sent, and `IncomingBody` holds
-/// what
-/// follows it. `ResponseFramer` makes of an HTTP/1.1 answer what a `ServerStream` sends, in turn with the others
-/// (`SendScheduler`), through one `FrameWriter`.
+/// Netty splits frames and decodes header fields. `RequestFields` converts the fields to an HTTP/1.1 head, and
+/// `IncomingBody` holds the body. `ResponseFramer` converts an HTTP/1.1 response for a `ServerStream`, and
+/// `SendScheduler` lets the streams take turns on one `FrameWriter`.
 package org.carrel.gateway.http2;

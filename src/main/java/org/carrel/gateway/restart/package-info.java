@@ -1,3 +1,3 @@
-/// Hot restart: one Carrel gives its place to another. Listening sockets and live connections go from process to
-/// process as what they are, file descriptors, so that nobody at their other ends notices.
+/// Passes listening sockets and open connections to a new Carrel process during a hot restart. They are passed as
+/// file descriptors, so clients notice nothing. Start with `Predecessor` and `Successor`.
 package org.carrel.gateway.restart;

@@ -1,3 +1,3 @@
-/// The public listener's certificate, which is taken anew when its files change, and what the gateway needs to know
-/// of encrypted connections. Certificates between nodes are in `trust`.
+/// TLS for the public listener, whose certificate is reloaded when its files change. Start with `ListenerTls` and
+/// `ListenerCertificate`. The certificates for connections between nodes are in `cluster.trust`.
 package org.carrel.gateway.tls;

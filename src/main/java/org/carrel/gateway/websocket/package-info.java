@@ -1,2 +1,3 @@
-/// WebSocket framing after the hand-shake. Source: RFC 6455 5. No channels, no threads.
+/// Tracks WebSocket frames after the handshake (RFC 6455, section 5), without channels or threads. Start with
+/// `FrameTracker`.
 package org.carrel.gateway.websocket;

@@ -1,3 +1,3 @@
-/// Sessions in containers of the machine's own Docker Engine.
-/// `DockerLauncher` is the launcher; the program reaches the engine only through `launch/EngineGate`.
+/// Runs sessions in containers on the node's own Docker Engine. Start with `DockerLauncher`, which reaches the engine
+/// only through `ContainerEngineProxy`.
 package org.carrel.launch.docker;

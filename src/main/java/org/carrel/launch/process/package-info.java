@@ -1,4 +1,4 @@
-/// Sessions as processes of this machine, each user's as a system user of their own, with limits by control groups.
-/// `ProcessLauncher` is the launcher. What needs root is done by the starter, a small process of its own
-/// (`Starter`, asked by `StarterClient`).
+/// Runs sessions as local processes, with a separate system account for each user and with cgroup limits. Start with
+/// `ProcessLauncher`. Operations that need root go through `StarterClient` to the `Starter`, which is a small
+/// separate process.
 package org.carrel.launch.process;

@@ -1,3 +1,3 @@
-/// Commands that start something or prepare a machine: `up`, `demo`, `check`, `import`, `join`, `service` and
-/// others, one file each. `UpCommand` is the usual way in.
+/// The commands that start a server or set up a machine, such as `up`, `check`, `join` and `service`. Start with
+/// `UpCommand`.
 package org.carrel.server.command;

@@ -1,3 +1,2 @@
-/// Numbers for Prometheus, health checks, and the format of log lines.
-/// `Metrics` names what is counted.
+/// Prometheus metrics and health checks. `Metrics` defines the metrics, and `OpsHandler` serves the endpoints.
 package org.carrel.server.metrics;

@@ -1,4 +1,7 @@
-/// The authority over this node's sessions: it alone decides what starts here, writes that down first, and finds
-/// running sessions again after any restart. Begin with `Agent`; what it decides is pure and stands in
-/// `domain/node`, what it does about it in `EffectRunner`, `SessionStartup` and `SessionShutdown`.
+/// Runs this node's sessions. Only the agent decides what starts here. It records each session before launching it,
+/// and adopts the running sessions after a restart. Start with `Agent`.
+///
+/// `AgentEventLoop` makes all decisions with `NodeState`, on one virtual thread that does no I/O. `EffectRunner` runs
+/// each effect, such as `SessionStartup` or `SessionShutdown`, on its own virtual thread, and sends the result back
+/// to the loop.
 package org.carrel.session.agent;

@@ -1,3 +1,3 @@
-/// One driver for each kind of app: how it is started, probed, proxied and stopped, and what counts as its use.
-/// `KindDriver` is the contract; a new kind is one class, and a line in `server/KindRegistry`.
+/// Contains a driver for each kind of app, which defines how the app is started, probed, proxied and stopped, and
+/// what counts as activity. Start with `KindDriver`. A new kind needs one class here and one line in `KindRegistry`.
 package org.carrel.session.kind;

@@ -1,4 +1,4 @@
-/// Carries out how sessions find a node: one `Placement` for each begin, its calls to other nodes, and this node's
-/// answers to theirs (`PlacementCallHandler`). The decisions are in `domain/placement`; services are spread by
-/// `ServiceLaunch`.
+/// Finds a node for each new session, by executing the decisions of `domain.placement`. Start with `Placements`,
+/// which runs one `Placement` for each request. `PlacementCallHandler` responds to placement calls, and
+/// `ServiceLaunch` distributes the replicas of a service.
 package org.carrel.session.placement;

@@ -1,3 +1,2 @@
-/// The built-in app, for machines without R: one small web server.
-/// It knows nothing of the rest.
+/// The built-in app for machines without R. `Hello` is a small web server that is independent of the rest of Carrel.
 package org.carrel.tools.hello;

@@ -1,3 +1,3 @@
-/// Whole clusters and pools in one thread, from seeds, with everything that goes wrong in them, around the very classes
-/// of `domain`. `ClusterSimulation` is a cluster, `ClusterInvariants` says what must hold; `carrel simulate` runs it.
+/// Implements `carrel simulate`, which runs whole clusters on one thread with the real classes of `domain`. A seed
+/// determines each scenario and its faults. Start with `ClusterSimulation` and `ClusterInvariants`.
 package org.carrel.tools.simulator;

@@ -1,3 +1,3 @@
-/// What the REST interface says, as records that become JSON, and the client that commands use.
-/// `ApiProtocol` has the paths. A field that was released stays.
+/// The JSON records of the REST API, and the `ApiClient` that commands use. Start with `ApiProtocol`, which lists the
+/// paths. A released field must not be renamed or removed.
 package org.carrel.web.api;

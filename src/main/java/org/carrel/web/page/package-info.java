@@ -1,4 +1,4 @@
-/// The portal's pages and everything else people see of Carrel itself: sign-in, starts, waiting, the bar beside a
-/// session, and what is said when a session can't be reached. Begin with `PortalPages`, which leads each address to its
-/// page; the pages themselves lie in `src/main/resources/web`, their words in `messages/` there.
+/// Serves the portal, including the sign-in, waiting and error pages and the session toolbar. Start with
+/// `PortalPages`, which routes each URL to its page. The pages' files are in `src/main/resources/web`, and their text
+/// is in its `messages` folder.
 package org.carrel.web.page;

@@ -1,3 +1,3 @@
-/// The REST interface below `/api/`: one class `…Resources` for each subject, with its routes and their handlers.
-/// Begin with `RestApi`, which checks each request and leads it to its route; `OpenApi` describes the same routes.
+/// The REST API under `/api/`, with one `…Resources` class for each subject's routes and handlers. Start with
+/// `RestApi`, which checks and routes each request. `OpenApi` describes the same routes.
 package org.carrel.web.rest;

@@ -1,2 +1,3 @@
-/// Which test runs when, and how results reach `./carrel test`. The tiers are described in `CONTRIBUTING.md`.
+/// Assigns tests to tiers, which CONTRIBUTING.md describes. Start with `TiersTest`. `ResultRecorder` reports test
+/// results to `./carrel test`.
 package org.carrel.support.tier;

@@ -1,3 +1,3 @@
-/// `SmtpMailer`, the only code that sees the library for mail. See `OptionalLibrary`.
+/// Sends email over SMTP with `SmtpMailer`. Only this package uses the mail library, which `OptionalLibrary` loads.
 @org.jspecify.annotations.NullMarked
 package org.carrel.base.mail.smtp;

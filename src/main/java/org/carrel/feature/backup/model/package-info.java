@@ -1,3 +1,3 @@
-/// Decisions about backups: which scheduled backups to delete (`BackupRetention`), and which of a user's directories a
-/// restore makes the home (`HomeChoice`).
+/// Decisions about backups. `BackupRetention` selects the scheduled backups to delete, and `HomeChoice` selects which
+/// of a user's directories is restored as the home.
 package org.carrel.feature.backup.model;

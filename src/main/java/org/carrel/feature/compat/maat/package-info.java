@@ -1,31 +1,31 @@
-/// What an agent of Maât says to its balancers, said by a Carrel node: on a port of its own, off until the settings
-/// name it (`faces.maat`, see docs/guide/maat.md). Maât balances RStudio servers: on each runs an agent that counts the
-/// processes named `rsession` and the requests that are on their way to become one; balancers, as many as one
-/// likes, ask all agents and send a user to the server with the smallest sum.
+/// Serves the API of a Maât agent, if `faces.maat` is set (docs/guide/maat.md). Start with `MaatApi`.
 ///
-/// The contract, after the published agent and balancer of version `v1` (2017), every answer to a `GET`:
+/// Maât is a load balancer for RStudio servers. An agent on each server counts the `rsession` processes and the
+/// pending requests for new ones. Any number of balancers query all agents, and send a user to the server with the
+/// lowest total.
 ///
-/// | path | answer |
+/// The API follows version `v1` (2017) of the published agent and balancer:
+///
+/// | `GET` path | Response |
 /// |---|---|
 /// | `/ping`, `/v1/ping` | `OK` |
 /// | `/info` | `{"process_name", "version": "v1"}` |
-/// | `/v1/data` | one object, see `MaatDataJson` |
-/// | `/v1/new_requests/<user>/<known>[/<force>]` | `true` or `false`, see `PendingUsers` |
+/// | `/v1/data` | One object; see `MaatDataJson` |
+/// | `/v1/new_requests/<user>/<known>[/<force>]` | `true` or `false`; see `PendingUsers` |
 ///
-/// Anything that isn't 2xx or doesn't come within 1 s counts with a balancer as "this agent is away".
+/// A balancer treats an agent as unavailable unless it gets a 2xx response within one second.
 ///
-/// What is done otherwise, and why:
+/// Carrel differs from the original agent in these ways:
 ///
-/// - Looking and counting happen when somebody asks, at most once a second, not every 5 s in a thread. So a process
-///   counts within 1 s, and nothing is done where nobody asks.
-/// - A process is "newer than the request" to 20 ms, where the old agent could be a second wrong.
-/// - Requests are bounded, also forced ones: `PendingUsers.MAX_REQUESTS` and `PendingUsers.MAX_REQUESTS_PER_USER`.
-/// - Only `GET` (and `HEAD`, where it changes nothing), only from loopback and the networks in `from`, only for host
-///   names Carrel answers to.
+/// * It counts processes on demand, at most once per second, instead of every five seconds. A new process is
+///   therefore counted within a second, and an unused agent does no work.
+/// * It compares the start of a process with the time of a request to within 20 ms instead of one second.
+/// * It limits pending requests, including forced ones, to `PendingUsers.MAX_REQUESTS` and
+///   `PendingUsers.MAX_REQUESTS_PER_USER`.
+/// * It accepts only `GET`, and `HEAD` on read-only paths. A request must come from loopback or a network in `from`,
+///   and must use one of Carrel's host names.
 ///
-/// `new_requests` is the one `GET` of Carrel that changes something; that is why it has a port of its own, where no
-/// cookie of Carrel means anything.
-///
-/// The listener is a second `Gateway` with one event loop and no sessions, so the parser, the limits and the time
-/// limits are the ones that are tested for the first.
+/// `new_requests` is a `GET` that changes state, so the API has its own port, on which Carrel's cookies are ignored.
+/// The listener is a second `Gateway` with one event loop and no sessions. It reuses the main listener's tested code
+/// for parsing, limits and timeouts.
 package org.carrel.feature.compat.maat;

@@ -1,19 +1,18 @@
-/// What ShinyProxy (3.x) answered on its portal, answered by Carrel where its settings say `compat: shinyproxy`, so
-/// that links, bookmarks and scripts go on working (docs/guide/from-shinyproxy.md, docs/adr/0036). Nothing is
-/// decided here: each request becomes one of the REST interface or of the portal's own pages, which know who may do
-/// what.
+/// Serves the URLs of ShinyProxy 3.x if `compat: shinyproxy` is set, so that links, bookmarks and scripts keep
+/// working (docs/guide/from-shinyproxy.md, ADR 36). Start with `ShinyProxyApi`. Each request is translated into a
+/// request to Carrel's REST API or portal, which checks the user's permissions.
 ///
-/// | request | answer |
+/// | Request | Result |
 /// |---|---|
-/// | `GET /app_i/<app>/<instance>/…`, `/app_direct/<app>/…`, `/app_direct_i/…` | people: the portal's `/app/<app>` |
-/// | the same with a token, any method | starts the app, waits, then leads to it (307) |
-/// | `/app_proxy/<id>/…`, `/api/route/<id>/…` | leads to the session (307) |
-/// | `GET /api/proxyspec[/<app>]` | the apps |
-/// | `GET /api/proxy[/<id>[/status]]` | sessions; `status?watch=true` waits until it is up |
-/// | `POST /api/proxy/<app>`, `POST /app_i/<app>/<instance>` | starts one |
-/// | `DELETE /api/proxy/<id>`, `PUT /api/proxy/<id>/status` | stops it |
-/// | `POST /heartbeat/<id>` | counts as use |
-/// | `/login`, `/logout` | the portal's own |
+/// | `GET /app_i/<app>/<instance>/…`, `/app_direct/<app>/…`, `/app_direct_i/…` | Sends a browser to `/app/<app>` |
+/// | The same paths with a token and any method | Starts the app, waits, and redirects to the session (307) |
+/// | `/app_proxy/<id>/…`, `/api/route/<id>/…` | Redirects to the session (307) |
+/// | `GET /api/proxyspec[/<app>]` | Returns apps |
+/// | `GET /api/proxy[/<id>[/status]]` | Returns sessions; `status?watch=true` waits until the session is ready |
+/// | `POST /api/proxy/<app>`, `POST /app_i/<app>/<instance>` | Starts a session |
+/// | `DELETE /api/proxy/<id>`, `PUT /api/proxy/<id>/status` | Stops the session |
+/// | `POST /heartbeat/<id>` | Counts as activity |
+/// | `/login`, `/logout` | Opens the portal's sign-in or sign-out page |
 ///
-/// JSON is `{"status": "success|fail|error", "data": …}`. A proxy's id is the session's.
+/// JSON responses have the form `{"status": "success|fail|error", "data": …}`. A proxy ID is a session ID.
 package org.carrel.feature.compat.shinyproxy;

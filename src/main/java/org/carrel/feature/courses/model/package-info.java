@@ -1,2 +1,3 @@
-/// People who come together to use some apps, and whether the machines hold them. Begin with `Course`.
+/// Describes courses and their meetings, and calculates whether the nodes have enough capacity for them. Start with
+/// `Course`.
 package org.carrel.feature.courses.model;

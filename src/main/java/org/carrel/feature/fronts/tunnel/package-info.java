@@ -1,7 +1,5 @@
-/// A port of this machine that leads through any HTTP proxy to a service behind a Carrel's public listener.
-///
-/// ```
-/// program -> Tunnel (local port) -> FarEnd: proxy? TLS? token -> WebSocketStream -> gateway, /rserve/<app> -> R
-/// ```
+/// Forwards a local port to a service behind a remote Carrel's public port, through an HTTP proxy if necessary. Start
+/// with `Tunnel`, which accepts local connections. `RemoteFront` handles the proxy, TLS and the token, and opens a
+/// `WebSocketStream` to the gateway's `/rserve/<app>`.
 @org.jspecify.annotations.NullMarked
 package org.carrel.feature.fronts.tunnel;

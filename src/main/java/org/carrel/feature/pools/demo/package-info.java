@@ -1,3 +1,3 @@
-/// Machines for a first look, without an engine that rents any out.
+/// Simulates a cloud provider, so that the demo can show a pool without renting machines. Start with `DemoMachines`.
 @org.jspecify.annotations.NullMarked
 package org.carrel.feature.pools.demo;

@@ -1,4 +1,5 @@
-/// The agent inside a rented machine: says whose it is, gives it away once, and tells how it is used. It runs on that
-/// machine alone (`carrel inside`), and knows no engine and no cluster.
+/// The agent that runs on a pool machine as `carrel inside`. It assigns the machine to a user only once, reports the
+/// owner and the activity, and knows nothing about the cloud provider or the cluster. Start with
+/// `PoolMachineAgentServer`.
 @org.jspecify.annotations.NullMarked
 package org.carrel.feature.pools.inside;

@@ -1,3 +1,3 @@
-/// How many rented machines a pool has, who gets which, and which are given back.
-/// `PoolState` is what one controller knows; several may work at once, and none needs to know of the others.
+/// Decides how many machines a pool has, which user gets each machine, and which machines to terminate. Start with
+/// `PoolState`, the state of one controller. Several controllers can manage the same pool without coordination.
 package org.carrel.feature.pools.model;

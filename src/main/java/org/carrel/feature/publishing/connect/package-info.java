@@ -1,18 +1,15 @@
-/// What Posit Connect says to those who publish, said by Carrel (docs/guide/publishing-clients.md): rsconnect for R and
-/// for Python, Posit Publisher, Quarto.
+/// Serves the Posit Connect API to rsconnect for R and Python, Posit Publisher and Quarto
+/// (docs/guide/publishing-clients.md). Start with `ConnectApi`, which lists the routes under `/__api__`.
+/// `ConnectAuthenticator` identifies the caller, and `Publishing` does the work.
 ///
-/// `ConnectApi` has the table of calls below `/__api__`; `ConnectAuthenticator` says who asks. What a call does is up
-/// to
-/// `Publishing`.
-///
-/// | their word | ours |
+/// | Connect's term | Carrel's term |
 /// |---|---|
 /// | content, application | published app |
 /// | bundle | version |
 /// | task | deployment |
-/// | API key | token of the scope `publish` |
+/// | API key | token with the scope `publish` |
 ///
-/// The clients need every answer to be JSON with a body, and none to be a redirect. They send fields that are newer
-/// than any server, so what isn't known is passed over.
+/// The clients require every response to have a JSON body, and do not accept redirects. They may send fields that are
+/// newer than the server, so unknown fields are ignored.
 @org.jspecify.annotations.NullMarked
 package org.carrel.feature.publishing.connect;

@@ -1,3 +1,3 @@
-/// Apps that users publish. Start at `AppRecord`, which every node stores and merges, and at `PublishedApp`, which is
-/// how the rest of the program sees it.
+/// Describes published apps and their versions. Start with `AppRecord`, which every node stores and merges, and
+/// `PublishedApp`, which is the form that the rest of the feature uses.
 package org.carrel.feature.publishing.model;

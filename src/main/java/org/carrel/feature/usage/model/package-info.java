@@ -1,3 +1,3 @@
-/// What the ledger says of time: periods in which one session or rented machine was of one use and one user's.
-/// `SessionPeriods` and `MachinePeriods` make them, `UsageAggregator` adds them up.
+/// Divides the lifetime of a session or pool machine into periods that each have one user and one type of use.
+/// `SessionPeriods` and `MachinePeriods` create the periods, and `UsageAggregator` adds them up.
 package org.carrel.feature.usage.model;

@@ -1,3 +1,3 @@
-/// Class lists, as people and spreadsheets save them, and the users they make.
-/// Begin with `Roster`.
+/// Parses class lists that were typed by hand or saved from a spreadsheet, and derives users from them. Start with
+/// `Roster`.
 package org.carrel.feature.users.roster;

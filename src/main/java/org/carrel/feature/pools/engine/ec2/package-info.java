@@ -1,3 +1,2 @@
-/// Machines rented from Amazon EC2, for pools.
-/// `Ec2Engine` is the engine; its library is loaded only where a pool names it.
+/// Rents pool machines from Amazon EC2. Start with `Ec2Engine`. The client library is loaded only if a pool uses EC2.
 package org.carrel.feature.pools.engine.ec2;
