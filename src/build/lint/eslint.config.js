@@ -1,4 +1,4 @@
-// Rules for new scripts: what is surely a mistake, and no taste. The pages' words are in STYLE.md.
+// Rules for new scripts. They catch definite mistakes and leave matters of style to STYLE.md.
 import js from '@eslint/js';
 import globals from 'globals';
 
