@@ -66,11 +66,7 @@ final class AnsibleInventory {
                 yaml.append("        \"").append(member).append("\":\n");
                 if (!group.equals(ALL)) continue;
                 hosts.getOrDefault(member, Map.of())
-                        .forEach((key, value) -> yaml.append("          ")
-                                .append(key)
-                                .append(": ")
-                                .append(Json.text(value))
-                                .append('\n'));
+                        .forEach((key, value) -> yaml.append("          " + key + ": " + Json.text(value) + "\n"));
             }
         });
         return yaml.toString();

@@ -80,13 +80,12 @@ public final class CarrelCommand extends CommandWithSubcommands {
     }
 
     private static void configureHelp(CommandLine command) {
-        command.getCommandSpec().mixinStandardHelpOptions(true);
-        command.getCommandSpec()
-                .usageMessage()
-                .description(paragraphs(command.getCommandSpec().usageMessage().description()));
-        command.getCommandSpec().usageMessage().exitCodeListHeading("%nExit codes:%n");
-        command.getCommandSpec().usageMessage().exitCodeList(ExitCode.list());
-        command.getCommandSpec().versionProvider(new Version());
+        CommandSpec spec = command.getCommandSpec().mixinStandardHelpOptions(true);
+        UsageMessageSpec usage = spec.usageMessage();
+        usage.description(paragraphs(usage.description()));
+        usage.exitCodeListHeading("%nExit codes:%n");
+        usage.exitCodeList(ExitCode.list());
+        spec.versionProvider(new Version());
         command.getSubcommands().values().forEach(CarrelCommand::configureHelp);
     }
 

@@ -42,13 +42,10 @@ public record CommandEnvironment(
                 console.isPresent(),
                 InstantSource.system(),
                 localSockets,
-                console.<Function<String, Optional<String>>>map(
-                                it -> question -> Optional.ofNullable(it.readLine("%s", question)))
-                        .orElse(question -> readInputLine()),
-                console.<Function<String, Optional<String>>>map(
-                                it -> question -> Optional.ofNullable(it.readPassword("%s", question))
-                                        .map(String::new))
-                        .orElse(question -> readInputLine()));
+                question -> console.isEmpty() ? readInputLine() : console.map(it -> it.readLine("%s", question)),
+                question -> console.isEmpty()
+                        ? readInputLine()
+                        : console.map(it -> it.readPassword("%s", question)).map(String::new));
     }
 
     public Optional<String> variable(String name) {

@@ -1,7 +1,6 @@
 package org.carrel.cli;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.json.Json;
@@ -58,8 +57,8 @@ final class LaunchCommand extends ApiCommand {
         try (EventReader events = client.postAndFollow(ApiProtocol.SERVICES + "/" + name, request)) {
             for (Optional<EventReader.Event> event = events.next(); event.isPresent(); event = events.next()) {
                 if (!event.get().name().equals("step")) continue;
-                byte[] data = event.get().data().getBytes(StandardCharsets.UTF_8);
-                LaunchStep step = Json.readResponse(data, LaunchStep.class);
+
+                LaunchStep step = event.get().dataAs(LaunchStep.class);
                 show(step);
                 if (step.what().equals("done")) return ExitCode.OK.code();
                 if (step.what().equals("short")) return ExitCode.FAILED.code();

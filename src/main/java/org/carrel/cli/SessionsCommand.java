@@ -1,7 +1,6 @@
 package org.carrel.cli;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.json.Json;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.EventReader;
@@ -85,15 +83,14 @@ final class SessionsCommand extends ApiCommand {
         Map<String, SessionInfo> sessions = new LinkedHashMap<>();
         try (EventReader events = client.follow(ApiProtocol.EVENTS + (all ? "?all=true" : ""))) {
             for (Optional<EventReader.Event> event = events.next(); event.isPresent(); event = events.next()) {
-                byte[] data = event.get().data().getBytes(StandardCharsets.UTF_8);
+
                 switch (event.get().name()) {
                     case "session" -> {
-                        SessionInfo session = Json.readResponse(data, SessionInfo.class);
+                        SessionInfo session = event.get().dataAs(SessionInfo.class);
                         sessions.put(session.id(), session);
                     }
                     case "gone" ->
-                        sessions.remove(
-                                Json.readResponse(data, SessionGone.class).id());
+                        sessions.remove(event.get().dataAs(SessionGone.class).id());
                     default -> {} // Ignore node events and unknown events from newer servers.
                 }
                 if (server.json)

@@ -1,7 +1,6 @@
 package org.carrel.cli;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -124,17 +123,13 @@ final class StartCommand extends ApiCommand {
     /// could stop.
     private CommandException sessionLimitFailure(ApiException refusal, List<OwnSession> own) {
         StringBuilder text = new StringBuilder(CommandErrorMessages.serverMessage(refusal)).append(". Your sessions:");
-        for (OwnSession session : own)
-            text.append("\n  ")
-                    .append(Formatting.clean(session.id()))
-                    .append("  ")
-                    .append(Formatting.clean(session.app()))
-                    .append(session.name().equals("default") ? "" : " · " + Formatting.clean(session.name()))
-                    .append(", started ")
-                    .append(Formatting.ago(session.since(), now()));
-        text.append("\nTo stop one of these sessions and start the new one, run: carrel start ")
-                .append(app)
-                .append(" --instead ID");
+        for (OwnSession session : own) {
+            String title = session.app() + (session.name().equals("default") ? "" : " · " + session.name());
+            String started = Formatting.ago(session.since(), now());
+            text.append("\n  " + Formatting.clean(session.id() + "  " + title) + ", started " + started);
+        }
+        text.append(
+                "\nTo stop one of these sessions and start the new one, run: carrel start " + app + " --instead ID");
         return new CommandException(ExitCode.UNAVAILABLE, text.toString());
     }
 
@@ -218,8 +213,7 @@ final class StartCommand extends ApiCommand {
         try (EventReader events = client.follow(ApiProtocol.SESSIONS + "/" + id + "/events")) {
             for (Optional<EventReader.Event> event = events.next(); event.isPresent(); event = events.next()) {
                 if (!event.get().name().equals("progress")) continue;
-                ProgressInfo progress =
-                        Json.readResponse(event.get().data().getBytes(StandardCharsets.UTF_8), ProgressInfo.class);
+                ProgressInfo progress = event.get().dataAs(ProgressInfo.class);
                 if (progress.stage().equals("ready")) return;
                 if (progress.stage().equals("failed"))
                     throw failure(Optional.ofNullable(progress.sentence()), progress.log());

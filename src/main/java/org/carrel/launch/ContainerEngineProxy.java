@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -68,14 +67,7 @@ public final class ContainerEngineProxy {
 
     /// @param socket the path of the engine's socket
     public static SocketChannel open(Path socket) throws IOException {
-        SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-        try {
-            channel.connect(UnixDomainSocketAddress.of(socket));
-            return channel;
-        } catch (IOException | RuntimeException gone) {
-            channel.close();
-            throw gone;
-        }
+        return SocketChannel.open(UnixDomainSocketAddress.of(socket));
     }
 
     /// Reads one request, forwards it to the engine and relays the response. Responds with 403 if the request is

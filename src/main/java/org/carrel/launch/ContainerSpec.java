@@ -202,7 +202,7 @@ public record ContainerSpec(
                     mount.path("Source").asText(),
                     mount.path("Target").asText(),
                     mount.path("ReadOnly").asBoolean(true)));
-        ContainerSpec read = new ContainerSpec(
+        return new ContainerSpec(
                 new SessionId(json.path("Labels").path(SESSION_LABEL).asText()),
                 json.path("Labels").path(INSTANCE_LABEL).asText(),
                 json.path("Image").asText(),
@@ -219,7 +219,6 @@ public record ContainerSpec(
                         cpuShare(host), cpuMillis(host), host.path("Memory").asLong()),
                 labels,
                 texts(host.path("DeviceRequests").path(0).path("DeviceIDs")));
-        return read;
     }
 
     private static int cpuShare(JsonNode host) {
@@ -237,8 +236,6 @@ public record ContainerSpec(
     }
 
     private static List<String> texts(JsonNode array) {
-        List<String> all = new ArrayList<>();
-        array.forEach(text -> all.add(text.asText()));
-        return all;
+        return array.valueStream().map(JsonNode::asText).toList();
     }
 }

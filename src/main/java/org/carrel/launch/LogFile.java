@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import org.carrel.domain.Excerpts;
 
 /// A log in a file on this machine. Symbolic links are never followed, because they could point to another user's
 /// files.
@@ -50,12 +51,9 @@ public record LogFile(Path file) implements WorkloadLog {
     }
 
     private static List<String> lastLines(String text, boolean startsMidLine, int lines) {
-        List<String> all = text.lines().map(LogFile::truncate).toList();
+        List<String> all =
+                text.lines().map(line -> Excerpts.of(line, MAX_LINE_LENGTH)).toList();
         int from = Math.max(startsMidLine && all.size() > 1 ? 1 : 0, all.size() - lines);
         return List.copyOf(all.subList(from, all.size()));
-    }
-
-    private static String truncate(String line) {
-        return line.length() > MAX_LINE_LENGTH ? line.substring(0, MAX_LINE_LENGTH) + "…" : line;
     }
 }

@@ -14,19 +14,11 @@ import org.carrel.domain.machine.NodeId;
 
 /// Revokes and readmits nodes. This works only on a node that has the cluster's private key. On a standalone node,
 /// every other node is reported as unknown.
-final class ClusterNodeRevocations implements NodeRevocationService {
+/// @param members is used to look up nodes by name
+record ClusterNodeRevocations(Optional<ClusterTrust> trust, Views members) implements NodeRevocationService {
     private static final Answer NO_KEY =
             new Answer.Impossible("this node does not have the cluster's private key, because it"
                     + " joined with a token; run the command on a node that has the key");
-
-    private final Optional<ClusterTrust> trust;
-    private final Views members;
-
-    /// @param members is used to look up nodes by name
-    ClusterNodeRevocations(Optional<ClusterTrust> trust, Views members) {
-        this.trust = trust;
-        this.members = members;
-    }
 
     @Override
     public List<RevokedNode> present() {

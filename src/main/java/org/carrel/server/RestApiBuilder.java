@@ -80,20 +80,10 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
         AppCatalog catalog = node.apps.catalog();
         Views views = cluster.views;
         Audit audit = node.audit;
-        web.addRoutes(new AppResources(
-                        catalog,
-                        cluster.sessions,
-                        starts,
-                        new ChoiceMapper(node.extensions.find(Prices.class).orElse(new Prices(0, 0))))
-                .routes());
-        web.addRoutes(new SessionResources(
-                        starts,
-                        cluster.sessions,
-                        new EndedSessionLogs(web.history, cluster.nodes),
-                        views,
-                        catalog,
-                        web.sessionMapper,
-                        audit)
+        Prices prices = node.extensions.find(Prices.class).orElse(new Prices(0, 0));
+        web.addRoutes(new AppResources(catalog, cluster.sessions, starts, new ChoiceMapper(prices)).routes());
+        EndedSessionLogs pastLogs = new EndedSessionLogs(web.history, cluster.nodes);
+        web.addRoutes(new SessionResources(starts, cluster.sessions, pastLogs, views, catalog, web.sessionMapper, audit)
                 .routes());
         web.addRoutes(new WrittenFileResources(catalog, views, cluster.nodes, audit).routes());
         web.addRoutes(
@@ -101,14 +91,9 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
         web.addRoutes(
                 new SharingResources(new SharingService(cluster.sessions, audit), views, web.sessionMapper).routes());
         web.addRoutes(new TicketResources(starts, catalog, audit, web.eventStreams).routes());
-        web.addRoutes(new QuotaResources(
-                        catalog,
-                        views,
-                        node.extensions.find(QuotaUsage.class).orElse(QuotaUsage.NONE),
-                        sessions.grants,
-                        node.users::canSignIn,
-                        audit)
-                .routes());
+        QuotaUsage usage = node.extensions.find(QuotaUsage.class).orElse(QuotaUsage.NONE);
+        web.addRoutes(
+                new QuotaResources(catalog, views, usage, sessions.grants, node.users::canSignIn, audit).routes());
     }
 
     private void addClusterRoutes(Placements placements, Members members) {

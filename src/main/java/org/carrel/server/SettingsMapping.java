@@ -97,7 +97,7 @@ public record SettingsMapping(Settings settings) {
                 Optional.of(StateDirectory.localSocket(settings)));
     }
 
-    private static InetSocketAddress socketAddress(Settings.Listen listen) {
+    public static InetSocketAddress socketAddress(Settings.Listen listen) {
         return new InetSocketAddress(listen.address(), listen.port());
     }
 

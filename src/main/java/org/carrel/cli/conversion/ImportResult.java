@@ -43,18 +43,15 @@ public record ImportResult(String settings, int apps, List<Person> people, List<
         @Override
         public String toString() {
             String first = lines.isEmpty() ? source : source + ":" + lines.getFirst();
-            String more = lines.size() < 2
-                    ? ""
-                    : (lines.size() == 2 ? " (also on line " : " (also on lines ")
-                            + lines.stream()
-                                    .skip(1)
-                                    .limit(MAX_LISTED_LINES)
-                                    .map(String::valueOf)
-                                    .collect(Collectors.joining(", "))
-                            + (lines.size() > MAX_LISTED_LINES + 1
-                                    ? " and " + (lines.size() - MAX_LISTED_LINES - 1) + " more"
-                                    : "")
-                            + ")";
+            if (lines.size() < 2) return first + ": " + message;
+            String listed = lines.stream()
+                    .skip(1)
+                    .limit(MAX_LISTED_LINES)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(", "));
+            int omitted = lines.size() - 1 - MAX_LISTED_LINES;
+            String more = (lines.size() == 2 ? " (also on line " : " (also on lines ") + listed
+                    + (omitted > 0 ? " and " + omitted + " more" : "") + ")";
             return first + ": " + message + more;
         }
     }

@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFileContent;
+import org.carrel.base.file.FileModes;
 import org.carrel.cli.conversion.ImportResult.Person;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -20,8 +20,7 @@ import picocli.CommandLine.Option;
 public final class ImportTarget {
     /// Makes the users file readable by its group. At the next start, the file is assigned to the group that Carrel
     /// runs as.
-    private static final FileAttribute<?> GROUP_READABLE =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
+    private static final FileAttribute<?> GROUP_READABLE = FileModes.of("rw-r-----");
 
     @Option(
             names = {"-o", "--output"},

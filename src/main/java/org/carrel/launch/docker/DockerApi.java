@@ -17,17 +17,11 @@ import org.carrel.launch.ContainerEngineProxy;
 /// A minimal client for the Docker Engine API. Each request uses a new connection, because local connections are cheap.
 /// Paths have no version prefix, so the engine uses its latest API version. The fields that Carrel reads have not
 /// changed since v1.41 (2020). Source: https://docs.docker.com/reference/api/engine/
-final class DockerApi {
+record DockerApi(ContainerEngineProxy.Engine connector) {
     static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
-
-    private final ContainerEngineProxy.Engine connector;
-
-    DockerApi(ContainerEngineProxy.Engine connector) {
-        this.connector = connector;
-    }
 
     /// An error response from the engine.
     static final class Refused extends IOException {

@@ -381,7 +381,10 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         long asked = System.nanoTime();
         Map<SessionId, String> now = new HashMap<>();
         for (JsonNode one : engine.get(ContainerEngineProxy.LIST_TARGET))
-            if (isOurs(one)) now.put(id(one), one.path("State").asText());
+            if (isOurs(one))
+                now.put(
+                        new SessionId(label(one, ContainerSpec.SESSION_LABEL)),
+                        one.path("State").asText());
         listed = now;
         listedAt = asked;
         if (isUnreachable) log.info("container engine is responding again containers={}", now.size());
@@ -394,20 +397,12 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     }
 
     private boolean isOurs(JsonNode container) {
-        return container
-                        .path("Labels")
-                        .path(ContainerSpec.INSTANCE_LABEL)
-                        .asText()
-                        .equals(instanceDirectory())
-                && SessionId.isWellFormed(container
-                        .path("Labels")
-                        .path(ContainerSpec.SESSION_LABEL)
-                        .asText());
+        return label(container, ContainerSpec.INSTANCE_LABEL).equals(instanceDirectory())
+                && SessionId.isWellFormed(label(container, ContainerSpec.SESSION_LABEL));
     }
 
-    private static SessionId id(JsonNode container) {
-        return new SessionId(
-                container.path("Labels").path(ContainerSpec.SESSION_LABEL).asText());
+    private static String label(JsonNode container, String name) {
+        return container.path("Labels").path(name).asText();
     }
 
     /// The result includes containers whose start was interrupted. Once they have a handle, they are detected as

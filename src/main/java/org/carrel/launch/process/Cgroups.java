@@ -39,13 +39,12 @@ final class Cgroups {
 
     private static final Logger log = LoggerFactory.getLogger(Cgroups.class);
 
-    private final Path mount;
     private final boolean unified;
     private final Optional<SystemdScopes> scopes;
     private final List<Hierarchy> hierarchies;
 
-    private Cgroups(Path mount, boolean unified, Optional<SystemdScopes> scopes, List<Hierarchy> hierarchies) {
-        this.mount = mount;
+    private Cgroups(boolean unified, Optional<SystemdScopes> scopes, List<Hierarchy> hierarchies) {
+
         this.unified = unified;
         this.scopes = scopes;
         this.hierarchies = List.copyOf(hierarchies);
@@ -87,11 +86,11 @@ final class Cgroups {
     /// @param own the lines of `/proc/self/cgroup`
     static Cgroups find(Path root, List<String> own, SystemdScopes.Machine machine) {
         problem(root, own, machine).ifPresent(Cgroups::warnUnlimited);
-        if (!isUnified(root)) return new Cgroups(root, false, Optional.empty(), createV1Hierarchies(root, own));
+        if (!isUnified(root)) return new Cgroups(false, Optional.empty(), createV1Hierarchies(root, own));
         Path base = currentGroup(root, own, "");
         if (SystemdScopes.isBootedWithSystemd(machine.run()))
-            return new Cgroups(root, true, SystemdScopes.find(root, base, machine), List.of());
-        return new Cgroups(root, true, Optional.empty(), createV2Hierarchy(root, base));
+            return new Cgroups(true, SystemdScopes.find(root, base, machine), List.of());
+        return new Cgroups(true, Optional.empty(), createV2Hierarchy(root, base));
     }
 
     /// Returns the reason why memory limits cannot be enforced and what to do, or empty if they can be.
@@ -203,7 +202,7 @@ final class Cgroups {
     }
 
     static Cgroups none() {
-        return new Cgroups(Path.of("/"), false, Optional.empty(), List.of());
+        return new Cgroups(false, Optional.empty(), List.of());
     }
 
     private static Path currentGroup(Path mount, List<String> own, String controller) {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.launch.ForkingServers.Child;
-import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.process.UnixSockets.NamedSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// Finds and stops the processes of a session that serve individual connections. A connection's processes are those
 /// that hold its socket, and their descendants. The listening server is never included, even if it holds the socket.
 /// This class is thread-safe.
-final class ConnectionProcesses {
+record ConnectionProcesses(Directories directories, String boot) {
     private static final Logger log = LoggerFactory.getLogger(ConnectionProcesses.class);
 
     /// The time between SIGTERM and SIGKILL, which lets R stop a computation cleanly.
@@ -28,14 +27,6 @@ final class ConnectionProcesses {
     private static final long PAUSE_MILLIS = 20;
     private static final int TERM = 15;
     private static final int KILL = 9;
-
-    private final Directories directories;
-    private final String boot;
-
-    ConnectionProcesses(Directories directories, String boot) {
-        this.directories = directories;
-        this.boot = boot;
-    }
 
     /// Returns the sockets in the session's socket directory, which only the session and Carrel can access.
     private List<NamedSocket> sockets(SessionLeader leader) throws IOException {
@@ -57,19 +48,9 @@ final class ConnectionProcesses {
             Duration age = up.map(it -> it.minusNanos(oldest.start() * Proc.NANOS_PER_TICK))
                     .filter(Duration::isPositive)
                     .orElse(Duration.ZERO);
-            children.add(new Child(socket.inode(), socket.peer(), oldest.pid(), age, usage(tree)));
+            children.add(new Child(socket.inode(), socket.peer(), oldest.pid(), age, Proc.usage(tree)));
         }
         return children;
-    }
-
-    private static Usage usage(List<ProcStat> tree) {
-        long cpu = 0;
-        long memory = 0;
-        for (ProcStat member : tree) {
-            cpu += member.cpuTicks() * Proc.NANOS_PER_TICK;
-            memory += Proc.memoryBytes(member.pid());
-        }
-        return new Usage(cpu, memory, tree.size());
     }
 
     /// Groups the processes by the inode of the connection that they serve, oldest process first.
@@ -137,16 +118,7 @@ final class ConnectionProcesses {
                             member.pid(),
                             graceful ? TERM : KILL,
                             () -> SessionProcesses.isStillMember(member, leader, boot));
-            pause();
-        }
-    }
-
-    private static void pause() throws IOException {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for a process to exit", e);
+            SessionSignals.pause(PAUSE_MILLIS);
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.carrel.launch.process;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -22,9 +23,18 @@ final class Libc {
 
     /// Runs the call with native memory that is freed afterwards.
     static <T> T call(Call<T> call) {
+        try {
+            return callIo(call);
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /// Like [#call], but passes an `IOException` on to the caller.
+    static <T> T callIo(Call<T> call) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             return call.run(arena);
-        } catch (RuntimeException | Error e) {
+        } catch (IOException | RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
             throw new IllegalStateException(e);

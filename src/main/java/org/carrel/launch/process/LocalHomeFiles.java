@@ -30,18 +30,19 @@ import org.slf4j.LoggerFactory;
 
 /// Creates, packs and unpacks the homes on this node's disk. tar runs with the user's rights, because a user could
 /// prepare files that would harm root. `HomesDirectory` describes the layout.
-final class LocalHomeFiles implements HomeFiles {
+/// @param separateUids whether each user has a separate uid
+record LocalHomeFiles(
+        Path homes,
+        HomesDirectory directory,
+        boolean separateUids,
+        Owners owners,
+        HomePaths homePaths,
+        UserFileDeleter removal)
+        implements HomeFiles {
     private static final Logger log = LoggerFactory.getLogger(LocalHomeFiles.class);
     /// The exit status with which GNU tar reports that files changed while they were read. Source: GNU tar manual,
     /// "Status codes".
     private static final int FILES_CHANGED = 1;
-
-    private final Path homes;
-    private final HomesDirectory directory;
-    private final Owners owners;
-    private final HomePaths homePaths;
-    private final boolean separateUids;
-    private final UserFileDeleter removal;
 
     interface Owners {
         FileOwner of(Owner user) throws IOException;
@@ -49,22 +50,6 @@ final class LocalHomeFiles implements HomeFiles {
 
     interface HomePaths {
         Path of(Owner user) throws IOException;
-    }
-
-    /// @param separateUids whether each user has a separate uid
-    LocalHomeFiles(
-            Path homes,
-            HomesDirectory directory,
-            boolean separateUids,
-            Owners owners,
-            HomePaths homePaths,
-            UserFileDeleter removal) {
-        this.homes = homes;
-        this.directory = directory;
-        this.separateUids = separateUids;
-        this.owners = owners;
-        this.homePaths = homePaths;
-        this.removal = removal;
     }
 
     /// Returns the path of the user's home, which may not exist yet.

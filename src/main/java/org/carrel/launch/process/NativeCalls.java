@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
@@ -68,7 +67,7 @@ final class NativeCalls {
     static boolean signal(long pid, int signal, java.util.function.BooleanSupplier isExpectedProcess)
             throws IOException {
         if (pid <= 1) throw new IllegalArgumentException("refusing to send a signal to process " + pid);
-        try (Arena arena = Arena.ofConfined()) {
+        return Libc.callIo(arena -> {
             MemorySegment state = arena.allocate(CALL_STATE);
             long fd = (long) SYSCALL.invokeExact(state, PIDFD_OPEN, pid, 0L, 0L, 0L);
             if (fd < 0) {
@@ -86,11 +85,7 @@ final class NativeCalls {
             } finally {
                 int ignored = (int) CLOSE.invokeExact((int) fd);
             }
-        } catch (IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
+        });
     }
 
     private static boolean sent(long result, MemorySegment state, long pid) throws IOException {
@@ -103,37 +98,27 @@ final class NativeCalls {
     /// @param nice the new nice value for every process in the group, -20 to 19
     static void renice(long group, int nice) throws IOException {
         if (group <= 1) throw new IllegalArgumentException("refusing to change the priority of process group " + group);
-        try (Arena arena = Arena.ofConfined()) {
+        int errno = Libc.call(arena -> {
             MemorySegment state = arena.allocate(CALL_STATE);
-            if ((int) SETPRIORITY.invokeExact(state, PRIO_PGRP, (int) group, nice) != 0) {
-                int errno = (int) ERRNO.get(state, 0L);
-                if (errno != ESRCH)
-                    throw new IOException(
-                            "could not change the priority of process group " + group + ": errno " + errno);
-            }
-        } catch (IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
+            int result = (int) SETPRIORITY.invokeExact(state, PRIO_PGRP, (int) group, nice);
+            return result == 0 ? 0 : (int) ERRNO.get(state, 0L);
+        });
+        if (errno != 0 && errno != ESRCH)
+            throw new IOException("could not change the priority of process group " + group + ": errno " + errno);
     }
 
     /// Returns an `O_PATH` descriptor that keeps referring to the file currently at this path. Release the
     /// descriptor with `unpin`. A symbolic link is not followed, so connecting to its descriptor fails.
     /// @throws IOException if the file does not exist
     static int pin(String path) throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
+        return Libc.callIo(arena -> {
             MemorySegment state = arena.allocate(CALL_STATE);
             int fd = (int) OPEN.invokeExact(state, arena.allocateFrom(path), O_PATH | O_CLOEXEC | O_NOFOLLOW);
             if (fd >= 0) return fd;
             int errno = (int) ERRNO.get(state, 0L);
             if (errno == ENOENT) throw new NoSuchFileException(path);
             throw new IOException("could not open " + path + ": errno " + errno);
-        } catch (IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
+        });
     }
 
     static void unpin(int fd) {

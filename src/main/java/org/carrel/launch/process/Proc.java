@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.carrel.launch.Launcher.Usage;
 
 /// Reads process information from `/proc`. A process can exit at any time, so unreadable data yields an empty result
 /// instead of an error.
@@ -185,5 +186,20 @@ final class Proc {
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    /// Adds up the CPU time and the memory of the processes.
+    static Usage usage(List<ProcStat> processes) {
+        long cpu = 0;
+        long memory = 0;
+        for (ProcStat process : processes) {
+            cpu += process.cpuTicks() * NANOS_PER_TICK;
+            memory += memoryBytes(process.pid());
+        }
+        return new Usage(cpu, memory, processes.size());
+    }
+
+    static boolean runsAs(long pid, int uid) {
+        return uid(pid).equals(OptionalInt.of(uid));
     }
 }

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.carrel.launch.Launcher.Signal;
-import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.LocalProcesses.Activity;
 import org.carrel.launch.RSessionProperties;
 import org.carrel.launch.process.SystemAccounts.Account;
@@ -152,35 +151,23 @@ final class RSessions {
     void signal(RSession session, Signal signal) throws IOException {
         if (!session.boot().equals(boot)) return;
         List<ProcStat> processTree = signal == Signal.KILL ? processTree(session) : List.of();
-        NativeCalls.signal(session.pid(), number(signal), () -> isStillRunning(session));
+        NativeCalls.signal(session.pid(), SessionSignals.number(signal), () -> isStillRunning(session));
         for (ProcStat child : processTree)
             if (child.pid() != session.pid())
-                NativeCalls.signal(child.pid(), number(signal), () -> isSame(child, session.uid()));
+                NativeCalls.signal(child.pid(), SessionSignals.number(signal), () -> isSame(child, session.uid()));
     }
 
     private static boolean isSame(ProcStat process, int uid) {
-        var owner = Proc.uid(process.pid());
-        return owner.isPresent()
-                && owner.getAsInt() == uid
+        return Proc.runsAs(process.pid(), uid)
                 && Proc.stat(process.pid())
                         .filter(now -> now.start() == process.start())
                         .isPresent();
     }
 
-    private static int number(Signal signal) {
-        return SessionSignals.number(signal);
-    }
-
     RSession.Use use(RSession session) throws IOException {
         List<ProcStat> processTree = processTree(session);
         if (processTree.isEmpty()) throw new IOException("the rsession process " + session.pid() + " no longer exists");
-        long cpu = 0;
-        long memory = 0;
-        for (ProcStat member : processTree) {
-            cpu += member.cpuTicks() * Proc.NANOS_PER_TICK;
-            memory += Proc.memoryBytes(member.pid());
-        }
-        return new RSession.Use(new Usage(cpu, memory, processTree.size()), activity(session.uid()));
+        return new RSession.Use(Proc.usage(processTree), activity(session.uid()));
     }
 
     /// Returns the process and its descendants with the same uid, or an empty list if the process has exited.
@@ -196,10 +183,8 @@ final class RSessions {
             });
         Set<Long> seen = new HashSet<>(Set.of(session.pid()));
         for (int i = 0; i < processTree.size() && processTree.size() < MAX_TREE_SIZE; i++)
-            for (ProcStat child : children.getOrDefault(processTree.get(i).pid(), List.of())) {
-                var uid = Proc.uid(child.pid());
-                if (uid.isPresent() && uid.getAsInt() == session.uid() && seen.add(child.pid())) processTree.add(child);
-            }
+            for (ProcStat child : children.getOrDefault(processTree.get(i).pid(), List.of()))
+                if (Proc.runsAs(child.pid(), session.uid()) && seen.add(child.pid())) processTree.add(child);
         return processTree;
     }
 

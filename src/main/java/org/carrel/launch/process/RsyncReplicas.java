@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// Transfers homes with rsync, which runs with the user's rights at both ends. The sending end is an rsync daemon that
 /// only lets its files be read (rsyncd.conf(5)), and the receiving end decides where everything is written. They talk
 /// over standard input and output, so no port is opened.
-final class RsyncReplicas implements ReplicaFiles {
+record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) implements ReplicaFiles {
     private static final Logger log = LoggerFactory.getLogger(RsyncReplicas.class);
     private static final Path RSYNC = Path.of("/usr/bin/rsync");
     /// rsync accepts at most 20 directories to compare with, and the home is one of them.
@@ -87,14 +87,6 @@ final class RsyncReplicas implements ReplicaFiles {
             [ "$(find "$1" -xdev -type f -links 1 | head -n 200 | wc -l)" -lt 200 ] || exec sync --file-system "$1"
             exec find "$1" -xdev -type f -links 1 -readable -exec sync {} +
             """;
-
-    private final HomesDirectory homes;
-    private final LocalHomeFiles.Owners owners;
-
-    RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) {
-        this.homes = homes;
-        this.owners = owners;
-    }
 
     @Override
     public Optional<String> transferProblem() {

@@ -6,7 +6,6 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -77,7 +76,7 @@ record SessionDirectory(Path directory, Path sockets) {
     /// file after opening it.
     Path writeInput(String text) throws IOException {
         Path file = directory.resolve(".input");
-        deleteFile(file);
+        Files.deleteIfExists(file);
         return createFile(file, 0600, text);
     }
 
@@ -88,7 +87,7 @@ record SessionDirectory(Path directory, Path sockets) {
         FileOwner owner = new FileOwner((int) Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS), (int)
                 Files.getAttribute(file, "unix:gid", LinkOption.NOFOLLOW_LINKS));
         Path next = directory.resolve(name + ".next");
-        deleteFile(next);
+        Files.deleteIfExists(next);
         owner.chown(createFile(next, 0400, text));
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -98,17 +97,17 @@ record SessionDirectory(Path directory, Path sockets) {
     void deleteAllButLog(int uid, UserFileDeleter removal) throws IOException {
         if (!exists()) return;
         for (Path emptied : List.of(tmp(), sockets)) removal.deleteContents(emptied, uid);
-        deleteFile(sockets);
+        Files.deleteIfExists(sockets);
         // The empty `tmp` directory is kept until the final deletion, because its owner identifies the session's uid.
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.toList())
-                if (!RESERVED.contains(file.getFileName().toString())) deleteFile(file);
+                if (!RESERVED.contains(file.getFileName().toString())) Files.deleteIfExists(file);
         }
     }
 
     /// Deletes the remaining files and the directory. Call `deleteAllButLog` first.
     void delete() throws IOException {
-        for (Path path : List.of(tmp(), log(), exit(), written(), directory)) deleteFile(path);
+        for (Path path : List.of(tmp(), log(), exit(), written(), directory)) Files.deleteIfExists(path);
     }
 
     /// Returns the session's uid, which is the owner of its `tmp` directory.
@@ -150,14 +149,6 @@ record SessionDirectory(Path directory, Path sockets) {
             while (bytes.hasRemaining()) channel.write(bytes);
         }
         return file;
-    }
-
-    static void deleteFile(Path file) throws IOException {
-        try {
-            Files.delete(file);
-        } catch (NoSuchFileException e) {
-            // The file was already deleted.
-        }
     }
 
     /// A uid and a gid.

@@ -69,7 +69,6 @@ record SessionLeader(SessionId id, long pid, long start, String boot, int uid) {
         if (!boot.equals(bootNow) || start == 0) return false;
         var stat = Proc.stat(pid);
         if (stat.isEmpty() || stat.get().start() != start || stat.get().isDead()) return false;
-        var owner = Proc.uid(pid);
-        return owner.isPresent() && owner.getAsInt() == uid;
+        return Proc.runsAs(pid, uid);
     }
 }

@@ -24,8 +24,7 @@ final class SessionProcesses {
 
     static boolean belongs(ProcStat process, SessionLeader leader, boolean isLeaderAlive) {
         if (!mayBelong(process, leader)) return false;
-        var uid = Proc.uid(process.pid());
-        if (uid.isEmpty() || uid.getAsInt() != leader.uid()) return false;
+        if (!Proc.runsAs(process.pid(), leader.uid())) return false;
         return isInLeaderGroup(process, leader, isLeaderAlive)
                 || marker(process.pid()).filter(leader.id()::equals).isPresent();
     }

@@ -25,6 +25,7 @@ record SessionSignals(String boot, Cgroups cgroups) {
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
     private static final int MAX_LOGGED_PIDS = 20;
+    private static final long PAUSE_MILLIS = 5;
 
     void send(SessionLeader leader, Signal signal) throws IOException {
         if (signal == Signal.KILL) kill(leader);
@@ -48,7 +49,7 @@ record SessionSignals(String boot, Cgroups cgroups) {
         long deadline = System.nanoTime() + SHORT_WAIT.toNanos();
         List<ProcStat> members = SessionProcesses.of(leader, boot);
         while (members.size() == 1 && leader.isAlive(boot) && System.nanoTime() < deadline) {
-            pause();
+            pause(PAUSE_MILLIS);
             members = SessionProcesses.of(leader, boot);
         }
         for (ProcStat member : members)
@@ -84,7 +85,7 @@ record SessionSignals(String boot, Cgroups cgroups) {
                     NativeCalls.signal(member.pid(), 9, () -> SessionProcesses.isStillMember(member, leader, boot));
             if (firstKilled.isEmpty()) firstKilled = OptionalLong.of(System.nanoTime());
             if (withShim && allKilled.isEmpty()) allKilled = OptionalLong.of(System.nanoTime());
-            pause();
+            pause(PAUSE_MILLIS);
         }
     }
 
@@ -96,9 +97,9 @@ record SessionSignals(String boot, Cgroups cgroups) {
         return members.stream().map(ProcStat::pid).limit(MAX_LOGGED_PIDS).toList();
     }
 
-    private static void pause() throws IOException {
+    static void pause(long millis) throws IOException {
         try {
-            Thread.sleep(5);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for a process to exit", e);

@@ -2,7 +2,6 @@ package org.carrel.launch.process;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.session.SessionId;
@@ -21,15 +20,9 @@ final class SessionUsage {
     }
 
     Usage of(SessionLeader leader) throws IOException {
-        List<ProcStat> members = table.members(leader, boot);
-        long cpu = 0;
-        long memory = 0;
-        for (ProcStat member : members) {
-            cpu += member.cpuTicks() * Proc.NANOS_PER_TICK;
-            memory += Proc.memoryBytes(member.pid());
-        }
-        long seen = clocks.computeIfAbsent(leader.id(), id -> new CpuClock()).update(cpu);
-        return new Usage(seen, memory, members.size());
+        Usage now = Proc.usage(table.members(leader, boot));
+        long seen = clocks.computeIfAbsent(leader.id(), id -> new CpuClock()).update(now.cpuNanos());
+        return new Usage(seen, now.pssBytes(), now.processes());
     }
 
     void forget(SessionId id) {

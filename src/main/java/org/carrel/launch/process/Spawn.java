@@ -2,6 +2,7 @@ package org.carrel.launch.process;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,7 +127,7 @@ record Spawn(
         before.put("PATH", PATH);
         before.put(Shim.MARKER, job.id().value());
         Process process = builder.start();
-        if (pam.isPresent()) SessionDirectory.deleteFile(input.toPath());
+        if (pam.isPresent()) Files.deleteIfExists(input.toPath());
         long start = Proc.stat(process.pid()).map(ProcStat::start).orElse(0L);
         SessionLeader identity = new SessionLeader(job.id(), process.pid(), start, boot, account.uid());
         StartErrors errors = StartErrors.of(process.getErrorStream());

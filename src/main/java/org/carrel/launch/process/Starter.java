@@ -166,58 +166,42 @@ final class Starter implements AutoCloseable {
 
     private Response handle(Request request, SocketChannel client, InactivityWatchdog watchdog)
             throws IOException, LaunchException, InterruptedException {
+        LocalUserFiles userFiles = processControl.userFiles();
         return switch (request) {
             case Request.Start(var job) -> {
                 // Access the home before taking the lock, so that an unresponsive file system does not block other
                 // starts.
-                Path home = processControl.userFiles().home(job);
+                Path home = userFiles.home(job);
                 yield new Response.Started(lock.runStart(() -> start(job, home, client)));
             }
-            case Request.SendSignal(var signal, var to) -> {
-                processControl.signal(to, signal);
-                yield new Response.Done();
-            }
-            case Request.MarkReady(var identity) -> {
-                processControl.onReady(identity);
-                yield new Response.Done();
-            }
+            case Request.SendSignal(var signal, var to) -> done(() -> processControl.signal(to, signal));
+            case Request.MarkReady(var identity) -> done(() -> processControl.onReady(identity));
             case Request.Measure(var identity) -> new Response.Measured(processControl.usage(identity));
             case Request.Scan() ->
                 new Response.Found(lock.<List<SessionLeader>, IOException>runScan(processControl::scan));
-            case Request.Clean(var identity) -> {
-                processControl.clean(identity);
-                yield new Response.Done();
-            }
-            case Request.Forget(var id) -> {
-                processControl.forget(id);
-                yield new Response.Done();
-            }
-            case Request.Homes() ->
-                new Response.FoundHomes(processControl.userFiles().present());
+            case Request.Clean(var identity) -> done(() -> processControl.clean(identity));
+            case Request.Forget(var id) -> done(() -> processControl.forget(id));
+            case Request.Homes() -> new Response.FoundHomes(userFiles.present());
             case Request.Pack(var user, var inUse) ->
                 stream(client, watchdog, (from, to) -> {
-                    if (inUse)
-                        return new Response.Packed(processControl.userFiles().packInUse(user, to));
-                    processControl.userFiles().pack(user, to);
+                    if (inUse) return new Response.Packed(userFiles.packInUse(user, to));
+                    userFiles.pack(user, to);
                     return new Response.Done();
                 });
             case Request.Unpack(var user) -> {
                 StarterWire.writeResponse(client, new Response.Done());
-                processControl.userFiles().unpack(user, ChunkedBytes.input(client, watchdog));
+                userFiles.unpack(user, ChunkedBytes.input(client, watchdog));
                 yield new Response.Done();
             }
-            case Request.SetAside(var user) -> {
-                processControl.userFiles().setAside(user);
-                yield new Response.Done();
-            }
+            case Request.SetAside(var user) -> done(() -> userFiles.setAside(user));
             case Request.ServeCopy(var copy, var user) ->
                 stream(client, watchdog, (from, to) -> {
-                    processControl.userFiles().serve(copy, user, from, to);
+                    userFiles.serve(copy, user, from, to);
                     return new Response.Done();
                 });
             case Request.ReceiveReplica(var user, var label, var bytesPerSecond) ->
                 stream(client, watchdog, (from, to) -> {
-                    processControl.userFiles().receive(user, label, bytesPerSecond, from, to);
+                    userFiles.receive(user, label, bytesPerSecond, from, to);
                     return new Response.Done();
                 });
             case Request.ReceiveBeside(var user, var folder, var bytesPerSecond) ->
@@ -225,61 +209,45 @@ final class Starter implements AutoCloseable {
                         client,
                         watchdog,
                         (from, to) -> new Response.Folder(
-                                processControl.userFiles().receiveIntoFolder(user, folder, bytesPerSecond, from, to)));
-            case Request.RestoreReplica(var user) -> {
-                processControl.userFiles().restore(user);
-                yield new Response.Done();
-            }
-            case Request.PruneReplica(var user, var isObsolete, var now) -> {
-                processControl.userFiles().prune(user, isObsolete, now);
-                yield new Response.Done();
-            }
-            case Request.Copies() ->
-                new Response.FoundCopies(processControl.userFiles().all());
-            case Request.FindCopy(var user, var kind) ->
-                new Response.FoundCopies(List.of(processControl.userFiles().find(user, kind)));
-            case Request.Relabel(var copy, var label) ->
-                new Response.Changed(processControl.userFiles().relabel(copy, label));
-            case Request.Hold(var copy, var isAccountGone) ->
-                new Response.Changed(processControl.userFiles().hold(copy, isAccountGone));
+                                userFiles.receiveIntoFolder(user, folder, bytesPerSecond, from, to)));
+            case Request.RestoreReplica(var user) -> done(() -> userFiles.restore(user));
+            case Request.PruneReplica(var user, var isObsolete, var now) ->
+                done(() -> userFiles.prune(user, isObsolete, now));
+            case Request.Copies() -> new Response.FoundCopies(userFiles.all());
+            case Request.FindCopy(var user, var kind) -> new Response.FoundCopies(List.of(userFiles.find(user, kind)));
+            case Request.Relabel(var copy, var label) -> new Response.Changed(userFiles.relabel(copy, label));
+            case Request.Hold(var copy, var isAccountGone) -> new Response.Changed(userFiles.hold(copy, isAccountGone));
             case Request.BringBack(var held, var user, var account, var folder) ->
-                new Response.Folder(processControl.userFiles().returnToUser(held, user, account, folder));
+                new Response.Folder(userFiles.returnToUser(held, user, account, folder));
             case Request.RSessions() -> new Response.FoundRSessions(processControl.rsessions());
             case Request.LocateRSessions() -> new Response.FoundLocations(processControl.rsessionLocations());
             case Request.MeasureRSession(var session) -> new Response.MeasuredRSession(processControl.use(session));
-            case Request.SignalRSession(var signal, var to) -> {
-                processControl.signal(to, signal);
-                yield new Response.Done();
-            }
+            case Request.SignalRSession(var signal, var to) -> done(() -> processControl.signal(to, signal));
             case Request.Children(var identity) -> new Response.FoundChildren(processControl.children(identity));
-            case Request.EndChild(var identity, var connection) -> {
-                processControl.end(identity, connection);
-                yield new Response.Done();
-            }
-            case Request.Sweep(var identity, var directories) -> {
-                processControl.sweep(identity, directories);
-                yield new Response.Done();
-            }
+            case Request.EndChild(var identity, var connection) -> done(() -> processControl.end(identity, connection));
+            case Request.Sweep(var identity, var directories) ->
+                done(() -> processControl.sweep(identity, directories));
             case Request.CreateDirectories(var id, var home, var files) ->
                 new Response.DirectoriesCreated(processControl.createDirectories(id, home, files));
-            case Request.ReplaceFile(var id, var name, var text) -> {
-                processControl.replaceFile(id, name, text);
-                yield new Response.Done();
-            }
-            case Request.DeleteAllButLog(var id) -> {
-                processControl.deleteAllButLog(id);
-                yield new Response.Done();
-            }
-            case Request.AwaitHome(var home) -> {
-                processControl.userFiles().awaitHome(home);
-                yield new Response.Done();
-            }
-            case Request.HungFiles() ->
-                new Response.HungFiles(processControl.userFiles().hungFiles());
+            case Request.ReplaceFile(var id, var name, var text) ->
+                done(() -> processControl.replaceFile(id, name, text));
+            case Request.DeleteAllButLog(var id) -> done(() -> processControl.deleteAllButLog(id));
+            case Request.AwaitHome(var home) -> done(() -> userFiles.awaitHome(home));
+            case Request.HungFiles() -> new Response.HungFiles(userFiles.hungFiles());
             case Request.Engine() ->
                 throw new IllegalStateException("internal error: a request for the container engine"
                         + " reached the wrong handler in the privileged starter");
         };
+    }
+
+    private interface Action {
+        void run() throws IOException, LaunchException, InterruptedException;
+    }
+
+    /// Runs an action that has no result, and reports its success.
+    private static Response done(Action action) throws IOException, LaunchException, InterruptedException {
+        action.run();
+        return new Response.Done();
     }
 
     private interface StreamHandler {

@@ -80,15 +80,12 @@ final class StarterClient implements ProcessControl {
     @Override
     public Usage usage(SessionLeader identity) throws IOException {
         Response response = measurements.exchange(new Request.Measure(identity));
-        if (response instanceof Response.Measured(var usage)) return usage;
-        throw StarterConnection.unexpectedResponse(response);
+        return StarterConnection.expect(response, Response.Measured.class).usage();
     }
 
     @Override
     public List<SessionLeader> scan() throws IOException {
-        Response response = starter.exchange(new Request.Scan());
-        if (response instanceof Response.Found(var all)) return all;
-        throw StarterConnection.unexpectedResponse(response);
+        return starter.ask(new Request.Scan(), Response.Found.class).all();
     }
 
     @Override
@@ -103,23 +100,20 @@ final class StarterClient implements ProcessControl {
 
     @Override
     public List<RSession> rsessions() throws IOException {
-        Response response = starter.exchange(new Request.RSessions());
-        if (response instanceof Response.FoundRSessions(var all)) return all;
-        throw StarterConnection.unexpectedResponse(response);
+        return starter.ask(new Request.RSessions(), Response.FoundRSessions.class)
+                .all();
     }
 
     @Override
     public List<RSession.Location> rsessionLocations() throws IOException {
-        Response response = starter.exchange(new Request.LocateRSessions());
-        if (response instanceof Response.FoundLocations(var all)) return all;
-        throw StarterConnection.unexpectedResponse(response);
+        return starter.ask(new Request.LocateRSessions(), Response.FoundLocations.class)
+                .all();
     }
 
     @Override
     public RSession.Use use(RSession session) throws IOException {
-        Response response = starter.exchange(new Request.MeasureRSession(session));
-        if (response instanceof Response.MeasuredRSession(var use)) return use;
-        throw StarterConnection.unexpectedResponse(response);
+        return starter.ask(new Request.MeasureRSession(session), Response.MeasuredRSession.class)
+                .use();
     }
 
     @Override
@@ -129,9 +123,8 @@ final class StarterClient implements ProcessControl {
 
     @Override
     public List<ForkingServers.Child> children(SessionLeader identity) throws IOException {
-        Response response = starter.exchange(new Request.Children(identity));
-        if (response instanceof Response.FoundChildren(var all)) return all;
-        throw StarterConnection.unexpectedResponse(response);
+        return starter.ask(new Request.Children(identity), Response.FoundChildren.class)
+                .all();
     }
 
     @Override

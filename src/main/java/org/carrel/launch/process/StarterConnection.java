@@ -42,6 +42,10 @@ final class StarterConnection implements AutoCloseable {
         requireDone(exchange(request));
     }
 
+    <R extends Response> R ask(Request request, Class<R> expected) throws IOException {
+        return expect(exchange(request), expected);
+    }
+
     /// Sends a request that is part of a launch, and that the starter may refuse with a message for the user.
     /// @param failure the start of the message for any other error
     <R extends Response> R launchStep(Request request, Class<R> expected, String failure)
@@ -49,8 +53,7 @@ final class StarterConnection implements AutoCloseable {
         try {
             Response response = exchange(request);
             if (response instanceof Response.Refused(var message)) throw new LaunchException(message);
-            if (!expected.isInstance(response)) throw unexpectedResponse(response);
-            return expected.cast(response);
+            return expect(response, expected);
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());
         } catch (IOException e) {
@@ -140,11 +143,12 @@ final class StarterConnection implements AutoCloseable {
     }
 
     static void requireDone(Response response) throws IOException {
-        if (!(response instanceof Response.Done)) throw unexpectedResponse(response);
+        expect(response, Response.Done.class);
     }
 
-    static IOException unexpectedResponse(Response response) {
-        return new IOException("unexpected response from the privileged starter: " + response);
+    static <R extends Response> R expect(Response response, Class<R> expected) throws IOException {
+        if (expected.isInstance(response)) return expected.cast(response);
+        throw new IOException("unexpected response from the privileged starter: " + response);
     }
 
     static void close(SocketChannel channel) {

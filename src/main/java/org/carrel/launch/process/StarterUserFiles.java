@@ -24,9 +24,7 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
 
     @Override
     public List<String> hungFiles() throws IOException {
-        Response response = starter.exchange(new Request.HungFiles());
-        if (response instanceof Response.HungFiles(var all)) return all;
-        throw StarterConnection.unexpectedResponse(response);
+        return starter.ask(new Request.HungFiles(), Response.HungFiles.class).all();
     }
 
     @Override
@@ -37,15 +35,12 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     @Override
     public List<String> packInUse(Owner user, OutputStream to) throws IOException {
         Response response = pack(new Request.Pack(user, true), to);
-        if (response instanceof Response.Packed(var unreadable)) return unreadable;
-        throw StarterConnection.unexpectedResponse(response);
+        return StarterConnection.expect(response, Response.Packed.class).unreadable();
     }
 
     @Override
     public List<Owner> present() throws IOException {
-        Response response = starter.exchange(new Request.Homes());
-        if (response instanceof Response.FoundHomes(var all)) return all;
-        throw StarterConnection.unexpectedResponse(response);
+        return starter.ask(new Request.Homes(), Response.FoundHomes.class).all();
     }
 
     private Response pack(Request.Pack request, OutputStream to) throws IOException {
@@ -112,22 +107,26 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
 
     @Override
     public List<StoredCopy> all() throws IOException {
-        return copies(starter.exchange(new Request.Copies()));
+        return starter.ask(new Request.Copies(), Response.FoundCopies.class).all();
     }
 
     @Override
     public StoredCopy find(Owner user, StoredCopy.Kind kind) throws IOException {
-        return copies(starter.exchange(new Request.FindCopy(user, kind))).getFirst();
+        return starter.ask(new Request.FindCopy(user, kind), Response.FoundCopies.class)
+                .all()
+                .getFirst();
     }
 
     @Override
     public boolean relabel(StoredCopy copy, HomeLabel label) throws IOException {
-        return changed(starter.exchange(new Request.Relabel(copy, label)));
+        return starter.ask(new Request.Relabel(copy, label), Response.Changed.class)
+                .isChanged();
     }
 
     @Override
     public boolean hold(StoredCopy copy, boolean isAccountGone) throws IOException {
-        return changed(starter.exchange(new Request.Hold(copy, isAccountGone)));
+        return starter.ask(new Request.Hold(copy, isAccountGone), Response.Changed.class)
+                .isChanged();
     }
 
     @Override
@@ -136,19 +135,8 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
         return folder(starter.exchange(new Request.BringBack(held, user, account, folder)));
     }
 
-    private static List<StoredCopy> copies(Response response) throws IOException {
-        if (response instanceof Response.FoundCopies(var all)) return all;
-        throw StarterConnection.unexpectedResponse(response);
-    }
-
-    private static boolean changed(Response response) throws IOException {
-        if (response instanceof Response.Changed(var isChanged)) return isChanged;
-        throw StarterConnection.unexpectedResponse(response);
-    }
-
     private static Optional<String> folder(Response response) throws IOException {
-        if (response instanceof Response.Folder(var name)) return name;
-        throw StarterConnection.unexpectedResponse(response);
+        return StarterConnection.expect(response, Response.Folder.class).name();
     }
 
     private Response exchangeStreams(Request request, InputStream from, OutputStream to) throws IOException {

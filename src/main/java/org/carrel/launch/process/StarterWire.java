@@ -285,52 +285,34 @@ final class StarterWire {
                 case Response.Done() -> writeEnum(out, ResponseType.DONE);
                 case Response.Started(var identity) -> write(writeEnum(out, ResponseType.STARTED), identity);
                 case Response.Measured(var usage) -> write(writeEnum(out, ResponseType.MEASURED), usage);
-                case Response.Found(var all) -> {
-                    writeEnum(out, ResponseType.FOUND).writeInt(all.size());
-                    for (SessionLeader identity : all) write(out, identity);
-                }
-                case Response.FoundRSessions(var all) -> {
-                    writeEnum(out, ResponseType.FOUND_RSESSIONS).writeInt(all.size());
-                    for (RSession session : all) write(out, session);
-                }
-                case Response.FoundHomes(var all) -> {
-                    writeEnum(out, ResponseType.FOUND_HOMES).writeInt(all.size());
-                    for (Owner owner : all) write(out, owner.value());
-                }
-                case Response.FoundLocations(var all) -> {
-                    writeEnum(out, ResponseType.FOUND_LOCATIONS).writeInt(all.size());
-                    for (RSession.Location location : all) write(out, location);
-                }
+                case Response.Found(var all) -> writeList(writeEnum(out, ResponseType.FOUND), all, StarterWire::write);
+                case Response.FoundRSessions(var all) ->
+                    writeList(writeEnum(out, ResponseType.FOUND_RSESSIONS), all, StarterWire::write);
+                case Response.FoundHomes(var all) ->
+                    writeList(writeEnum(out, ResponseType.FOUND_HOMES), all, (to, owner) -> write(to, owner.value()));
+                case Response.FoundLocations(var all) ->
+                    writeList(writeEnum(out, ResponseType.FOUND_LOCATIONS), all, StarterWire::write);
                 case Response.MeasuredRSession(var use) -> {
                     write(writeEnum(out, ResponseType.MEASURED_RSESSION), use.usage());
                     out.writeBoolean(use.activity().isPresent());
                     if (use.activity().isPresent()) write(out, use.activity().get());
                 }
-                case Response.FoundChildren(var all) -> {
-                    writeEnum(out, ResponseType.FOUND_CHILDREN).writeInt(all.size());
-                    for (Child child : all) write(out, child);
-                }
+                case Response.FoundChildren(var all) ->
+                    writeList(writeEnum(out, ResponseType.FOUND_CHILDREN), all, StarterWire::write);
                 case Response.DirectoriesCreated(var runAs) -> {
                     writeEnum(out, ResponseType.DIRECTORIES_CREATED).writeInt(runAs.uid());
                     out.writeInt(runAs.gid());
-                    out.writeInt(runAs.groups().size());
-                    for (int group : runAs.groups()) out.writeInt(group);
+                    writeList(out, runAs.groups(), DataOutputStream::writeInt);
                     out.writeByte(runAs.isPersonalAccount() ? 1 : 0);
                     write(out, runAs.name());
                     write(out, runAs.home());
                 }
-                case Response.HungFiles(var all) -> {
-                    writeEnum(out, ResponseType.HUNG_FILES).writeInt(all.size());
-                    for (String path : all) write(out, path);
-                }
-                case Response.Packed(var unreadable) -> {
-                    writeEnum(out, ResponseType.PACKED).writeInt(unreadable.size());
-                    for (String message : unreadable) write(out, message);
-                }
-                case Response.FoundCopies(var all) -> {
-                    writeEnum(out, ResponseType.FOUND_COPIES).writeInt(all.size());
-                    for (StoredCopy copy : all) write(out, copy);
-                }
+                case Response.HungFiles(var all) ->
+                    writeList(writeEnum(out, ResponseType.HUNG_FILES), all, StarterWire::write);
+                case Response.Packed(var unreadable) ->
+                    writeList(writeEnum(out, ResponseType.PACKED), unreadable, StarterWire::write);
+                case Response.FoundCopies(var all) ->
+                    writeList(writeEnum(out, ResponseType.FOUND_COPIES), all, StarterWire::write);
                 case Response.Changed(var isChanged) ->
                     writeEnum(out, ResponseType.CHANGED).writeBoolean(isChanged);
                 case Response.Folder(var name) -> write(writeEnum(out, ResponseType.FOLDER), name.orElse(""));
@@ -379,8 +361,7 @@ final class StarterWire {
                     configuration.engine())) write(out, text);
             write(out, configuration.accounts());
             write(out, configuration.pamService());
-            out.writeInt(configuration.rservers().size());
-            for (String server : configuration.rservers()) write(out, server);
+            writeList(out, configuration.rservers(), StarterWire::write);
             out.writeInt(configuration.gateway().uid());
             out.writeInt(configuration.gateway().gid());
         });
@@ -389,8 +370,7 @@ final class StarterWire {
     private static void write(DataOutputStream out, ProcessSpec job) throws IOException {
         write(out, job.id().value());
         write(out, job.user().value());
-        out.writeInt(job.argv().size());
-        for (String argument : job.argv()) write(out, argument);
+        writeList(out, job.argv(), StarterWire::write);
         write(out, job.environment());
         write(out, job.directory());
         write(out, job.files());
@@ -470,6 +450,15 @@ final class StarterWire {
         out.write(bytes);
     }
 
+    private interface ItemWriter<T> {
+        void write(DataOutputStream out, T item) throws IOException;
+    }
+
+    private static <T> void writeList(DataOutputStream out, List<T> items, ItemWriter<T> writer) throws IOException {
+        out.writeInt(items.size());
+        for (T item : items) writer.write(out, item);
+    }
+
     private static DataOutputStream writeEnum(DataOutputStream out, Enum<?> constant) throws IOException {
         out.writeByte(constant.ordinal());
         return out;
@@ -547,7 +536,7 @@ final class StarterWire {
                 readBoolean(in),
                 readBoolean(in),
                 Optional.of(Instant.ofEpochMilli(in.getLong())).filter(it -> it.toEpochMilli() > 0),
-                Optional.of(text(in)).filter(it -> !it.isEmpty()));
+                optionalText(in));
     }
 
     private static Map<String, String> map(ByteBuffer in) throws IOException {

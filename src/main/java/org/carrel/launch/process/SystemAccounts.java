@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
@@ -77,7 +76,7 @@ final class SystemAccounts {
     /// @throws IOException if the name service fails, so that it is unknown whether the account exists
     @SuppressWarnings("restricted")
     static Optional<Account> find(String name) throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
+        return Libc.callIo(arena -> {
             MemorySegment entry = arena.allocate(ENTRY_BYTES, 8);
             MemorySegment found = arena.allocate(ADDRESS);
             int failed = (int) BY_NAME.invokeExact(
@@ -86,11 +85,7 @@ final class SystemAccounts {
                 throw new IOException("could not look up the system account " + name + " (name service error " + failed
                         + "); try again later");
             return failed == 0 && found.get(ADDRESS, 0).address() != 0 ? account(entry) : Optional.empty();
-        } catch (IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
+        });
     }
 
     /// Returns whether the uid is in the range for personal accounts, without looking up the account.

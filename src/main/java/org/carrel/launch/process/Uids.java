@@ -200,8 +200,6 @@ final class Uids {
             Map<Owner, Integer> next = new TreeMap<>(uids);
             if (next.remove(user) == null) return;
             save(next);
-            uids = next;
-            writeCopy();
         }
     }
 
@@ -210,8 +208,6 @@ final class Uids {
         Map<Owner, Integer> next = new TreeMap<>(uids);
         next.put(user, uid);
         save(next);
-        uids = next;
-        writeCopy();
         return uid;
     }
 
@@ -246,6 +242,8 @@ final class Uids {
 
     private void save(Map<Owner, Integer> next) throws IOException {
         AtomicFile.replace(file, text(next), "rw-r--r--");
+        uids = next;
+        writeCopy();
     }
 
     private static byte[] text(Map<Owner, Integer> uids) {

@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
@@ -77,7 +76,7 @@ final class UnixSockets {
     /// Returns the listening sockets and their accepted connections.
     /// @throws IOException if the `unix_diag` kernel module is missing or a sandbox blocks the request
     static List<NamedSocket> all() throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
+        return Libc.callIo(arena -> {
             MemorySegment state = arena.allocate(STATE);
             int socket = (int) SOCKET.invokeExact(state, AF_NETLINK, SOCK_RAW_CLOEXEC, SOCK_DIAG);
             if (socket < 0) throw failed("socket", state);
@@ -99,11 +98,7 @@ final class UnixSockets {
             } finally {
                 int ignored = (int) CLOSE.invokeExact(state, socket);
             }
-        } catch (IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException(e);
-        }
+        });
     }
 
     private static IOException failed(String call, MemorySegment state) {

@@ -67,7 +67,7 @@ record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gat
 
     private void save(SessionDirectory session, Content content) throws IOException, InterruptedException {
         Path unfinished = session.directory().resolve(".written");
-        SessionDirectory.deleteFile(unfinished);
+        Files.deleteIfExists(unfinished);
         try (OutputStream file = Files.newOutputStream(SessionDirectory.createFile(unfinished, 0600, ""))) {
             content.writeTo(file);
         }

@@ -33,15 +33,7 @@ import org.carrel.web.api.MachineAccountInfo;
 
 /// Implements `carrel check --user`. It reports where a user is defined, and which groups, apps and limits would apply
 /// if the user signed in now.
-final class UserCheck {
-    private final Settings settings;
-    private final List<App> apps;
-
-    UserCheck(Settings settings, List<App> apps) {
-        this.settings = settings;
-        this.apps = apps;
-    }
-
+record UserCheck(Settings settings, List<App> apps) {
     /// The result of looking up a user.
     /// @param text the human-readable report
     /// @param isKnown whether the user was found

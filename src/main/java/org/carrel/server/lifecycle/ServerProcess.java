@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.ProgramVersion;
+import org.carrel.base.Threads;
 import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.config.Configuration;
@@ -126,11 +127,7 @@ public final class ServerProcess {
         CountDownLatch done = new CountDownLatch(1);
         Thread hook = new Thread(() -> {
             stopRequests.add(Optional.empty());
-            try {
-                done.await(); // The JVM exits as soon as its shutdown hooks return.
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            Threads.runUntilInterrupted(done::await); // The JVM exits as soon as its shutdown hooks return.
         });
         List<ListeningSocket> listening = StartupChecks.bindPrivilegedPorts(settings, from.listeners());
         try (PrivilegedStartup launchers = PrivilegedStartup.start(preloader, settings, lifecycle.uids(settings));
@@ -288,11 +285,8 @@ public final class ServerProcess {
                 oldServer::sessionStreams,
                 RetiredGateway.Receiver.of(server.gateway(), new PredecessorSessionLeases(server.agent())));
         Thread.ofPlatform().daemon().name("lingering").start(() -> {
-            try {
-                rest.run(settings.operations().upgradeDrain(), this::isShutdownRequested);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            Threads.runUntilInterrupted(
+                    () -> rest.run(settings.operations().upgradeDrain(), this::isShutdownRequested));
             oldServer.closeAfterHandoff();
         });
         log.info(

@@ -20,6 +20,7 @@ import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.server.SettingsMapping;
 import org.carrel.server.host.Privileges;
 import org.carrel.server.host.StateDirectory;
 import org.slf4j.Logger;
@@ -49,7 +50,8 @@ public final class StartupChecks {
         checkWritable(state, hints);
         if (inherited.isEmpty()) checkNotRunning(state, settings.stateDirectory(), hints);
         for (Settings.Listen listen : settings.http().listen())
-            if (inherited.stream().noneMatch(it -> it.isBoundTo(socketAddress(listen)))) checkPortFree(listen, hints);
+            if (inherited.stream().noneMatch(it -> it.isBoundTo(SettingsMapping.socketAddress(listen))))
+                checkPortFree(listen, hints);
         settings.signIn().providers().forEach(StartupChecks::checkPamService);
         settings.sessions()
                 .pamService()
@@ -126,7 +128,7 @@ public final class StartupChecks {
         // Bind without listening, because a client that connected now would be accepted and then reset.
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
-            probe.bind(socketAddress(listen));
+            probe.bind(SettingsMapping.socketAddress(listen));
         } catch (SocketException refused) {
             throw new StartException("could not listen on " + listen.host() + ":" + listen.port() + " ("
                     + refused.getMessage() + "). Find the process that uses the port with `ss -ltnp 'sport = :"
@@ -142,15 +144,11 @@ public final class StartupChecks {
         if (!Privileges.isRoot()) return all;
         int free = firstUnprivilegedPort();
         for (Settings.Listen listen : settings.http().listen()) {
-            InetSocketAddress address = socketAddress(listen);
+            InetSocketAddress address = SettingsMapping.socketAddress(listen);
             if (listen.port() > 0 && listen.port() < free && inherited.stream().noneMatch(it -> it.isBoundTo(address)))
                 all.add(ListeningSocket.bind(address));
         }
         return all;
-    }
-
-    private static InetSocketAddress socketAddress(Settings.Listen listen) {
-        return new InetSocketAddress(listen.address(), listen.port());
     }
 
     private static int firstUnprivilegedPort() {

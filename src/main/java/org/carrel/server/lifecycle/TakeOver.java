@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.carrel.base.ProgramVersion;
+import org.carrel.base.Threads;
 import org.carrel.config.Settings;
 import org.carrel.gateway.restart.HandedConnection;
 import org.carrel.gateway.restart.HandoverMessage.Me;
@@ -155,10 +156,7 @@ public final class TakeOver {
         handedConnections.clear();
         before.inheritOutputs();
         PredecessorSessionLeases staying = new PredecessorSessionLeases(server.agent());
-        Thread.ofPlatform()
-                .daemon()
-                .name("predecessor")
-                .start(() -> before.receiveRemaining(server.gateway()::adopt, staying::update));
+        Threads.startDaemon("predecessor", () -> before.receiveRemaining(server.gateway()::adopt, staying::update));
     }
 
     public static void print(String line) {

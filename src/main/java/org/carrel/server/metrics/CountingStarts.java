@@ -9,15 +9,7 @@ import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
 
 /// A decorator that counts the results of session start requests.
-public final class CountingStarts implements Starts {
-    private final Starts starts;
-    private final Metrics metrics;
-
-    public CountingStarts(Starts starts, Metrics metrics) {
-        this.starts = starts;
-        this.metrics = metrics;
-    }
-
+public record CountingStarts(Starts starts, Metrics metrics) implements Starts {
     @Override
     public StartResult start(SessionRequest start) throws InterruptedException {
         StartResult answer = starts.start(start);

@@ -29,6 +29,7 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.Session;
 import org.carrel.session.StartResult;
 
@@ -78,27 +79,21 @@ public final class Metrics implements AutoCloseable {
         bindNode(
                 "carrel.node.committed.memory.bytes",
                 "Amount of memory reserved for sessions",
-                view -> sum(view, node -> node.committed().memoryBytes()));
+                node -> node.committed().memoryBytes());
         bindNode(
                 "carrel.node.capacity.memory.bytes",
                 "Total memory available for sessions",
-                view -> sum(view, node -> node.capacity().total().memoryBytes()));
+                node -> node.capacity().total().memoryBytes());
         bindNode(
                 "carrel.node.capacity.sessions",
                 "Maximum number of concurrent sessions",
-                view -> sum(view, node -> node.capacity().sessions()));
-        bindNode(
-                "carrel.node.queued",
-                "Number of sessions waiting in the queue",
-                view -> sum(view, node -> node.queued()));
-        bindNode(
-                "carrel.node.starting",
-                "Number of sessions that are starting",
-                view -> sum(view, node -> node.starting()));
+                node -> node.capacity().sessions());
+        bindNode("carrel.node.queued", "Number of sessions waiting in the queue", NodeFacts::queued);
+        bindNode("carrel.node.starting", "Number of sessions that are starting", NodeFacts::starting);
         bindNode(
                 "carrel.node.draining",
                 "1 if this node is draining and accepts no new sessions, otherwise 0",
-                view -> sum(view, node -> node.draining() ? 1 : 0));
+                node -> node.draining() ? 1 : 0);
     }
 
     /// Registers a gauge.
@@ -144,7 +139,7 @@ public final class Metrics implements AutoCloseable {
         Counter.builder("carrel.session.start.failures")
                 .description("Number of sessions that ended before they became ready")
                 .tag("app", app.value())
-                .tag("cause", label(end))
+                .tag("cause", EndParts.of(end).kind())
                 .register(registry)
                 .increment();
     }
@@ -153,7 +148,7 @@ public final class Metrics implements AutoCloseable {
         Counter.builder("carrel.session.ends")
                 .description("Number of sessions that started successfully and later ended")
                 .tag("app", app.value())
-                .tag("reason", label(end))
+                .tag("reason", EndParts.of(end).kind())
                 .register(registry)
                 .increment();
     }
@@ -200,22 +195,10 @@ public final class Metrics implements AutoCloseable {
         sessions.register(rows, true);
     }
 
-    private void bindNode(String name, String help, ToDoubleFunction<View> value) {
-        gauge(name, help, Map.of(), () -> value.applyAsDouble(views.current()));
-    }
-
-    private static double sum(View view, ToDoubleFunction<NodeFacts> value) {
-        return view.nodes().stream().mapToDouble(value).sum();
-    }
-
-    private static String label(End end) {
-        return switch (end) {
-            case End.Stopped stopped -> "stopped";
-            case End.Idle idle -> "idle";
-            case End.Exited exited -> "exited";
-            case End.Failed failed -> "failed";
-            case End.Lost lost -> "lost";
-        };
+    private void bindNode(String name, String help, ToDoubleFunction<NodeFacts> value) {
+        DoubleSupplier sum =
+                () -> views.current().nodes().stream().mapToDouble(value).sum();
+        gauge(name, help, Map.of(), sum);
     }
 
     private static List<Tag> tags(Map<String, String> labels) {

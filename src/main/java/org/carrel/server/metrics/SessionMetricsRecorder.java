@@ -70,10 +70,8 @@ public final class SessionMetricsRecorder implements AutoCloseable {
 
     private static Phase phase(SessionState state) {
         return switch (state) {
-            case SessionState.Reserved reserved -> Phase.BEFORE_READY;
-            case SessionState.Starting starting -> Phase.BEFORE_READY;
-            case SessionState.Ready ready -> Phase.RUNNING;
-            case SessionState.Draining draining -> Phase.RUNNING;
+            case SessionState.Reserved _, SessionState.Starting _ -> Phase.BEFORE_READY;
+            case SessionState.Ready _, SessionState.Draining _ -> Phase.RUNNING;
             case SessionState.Ended ended -> Phase.ENDED;
         };
     }

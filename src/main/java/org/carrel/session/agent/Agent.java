@@ -244,9 +244,8 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     @Override
     public Optional<Session> extend(SessionId id, Owner by) throws InterruptedException {
         Optional<Session> session = sessionFrom(eventLoop.request(new NodeEvent.Extend(id, by)));
-        Optional<SessionRuntime> runtime = session.flatMap(
-                known -> Optional.ofNullable(agentContext.runtimes().get(known.id())));
-        runtime.ifPresent(known -> known.recordInput(agentContext.time().instant()));
+        Optional<SessionRuntime> runtime = session.flatMap(known -> agentContext.runtimeOf(known.id()));
+        runtime.ifPresent(known -> known.recordInput(agentContext.now()));
         return session;
     }
 
@@ -324,9 +323,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     /// Returns the measurements of a session that the usage ledger needs. Never blocks.
     public SessionObservation observation(SessionId id) {
-        return Optional.ofNullable(agentContext.runtimes().get(id))
-                .map(SessionRuntime::observation)
-                .orElse(SessionObservation.NOTHING);
+        return agentContext.runtimeOf(id).map(SessionRuntime::observation).orElse(SessionObservation.NOTHING);
     }
 
     /// Returns the app directories that this node's live sessions were started from.
@@ -394,7 +391,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         } catch (IOException e) {
             log.warn("could not release the lock on the state directory cause={}", e.toString());
         }
-        log.info("agent stopped node={} sessions_left_running={}", node(), drain.liveSessionCount());
+        log.info("agent stopped node={} sessions_left_running={}", name().value(), drain.liveSessionCount());
     }
 
     /// Lets the supervisors of parent processes and warm sessions start and stop sessions that have no user.
@@ -445,10 +442,6 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     NodeName name() {
         return agentContext.settings().node();
-    }
-
-    private String node() {
-        return name().value();
     }
 
     private static Optional<Session> sessionFrom(Optional<NodeAnswer> answer) {

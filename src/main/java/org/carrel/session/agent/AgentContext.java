@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -137,8 +138,23 @@ record AgentContext(
     }
 
     Optional<Handle> handleOf(SessionId id) {
-        return Optional.ofNullable(runtimes.get(id))
-                .flatMap(runtime -> runtime.record().handle());
+        return recordOf(id).flatMap(SessionRecord::handle);
+    }
+
+    Optional<SessionRuntime> runtimeOf(SessionId id) {
+        return Optional.ofNullable(runtimes.get(id));
+    }
+
+    Optional<SessionRecord> recordOf(SessionId id) {
+        return runtimeOf(id).map(SessionRuntime::record);
+    }
+
+    Instant now() {
+        return time.instant();
+    }
+
+    void send(NodeEvent event) throws InterruptedException {
+        events.send(event);
     }
 
     /// Returns the launcher of a session, or the first launcher if the session has no workload yet.

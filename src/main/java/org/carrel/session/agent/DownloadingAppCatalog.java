@@ -105,7 +105,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
             throws IOException {
         DownloadingAppCatalog appSources = new DownloadingAppCatalog(
                 appCatalog, launcher, problemCheck, labels, SourceFetcher.open(launcher, state));
-        appSources.threads.execute(appSources::run);
+        appSources.threads.execute(Threads.untilInterrupted(appSources::run));
         return appSources;
     }
 
@@ -151,23 +151,19 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
                 known.files().map(it -> app.withDirectory(it.toString())).orElse(app), known.problem());
     }
 
-    private void run() {
+    private void run() throws InterruptedException {
         Cadence cadence = new Cadence();
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                try {
-                    for (Entry entry : delegate.entries())
-                        if (entry.app().source().isPresent())
-                            startCheck(entry.app(), entry.app().source().get());
-                } catch (RejectedExecutionException closing) {
-                    return;
-                } catch (RuntimeException broken) {
-                    log.error("could not check the download sources of the apps", broken);
-                }
-                cadence.sleep(CHECK_INTERVAL);
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                for (Entry entry : delegate.entries())
+                    if (entry.app().source().isPresent())
+                        startCheck(entry.app(), entry.app().source().get());
+            } catch (RejectedExecutionException closing) {
+                return;
+            } catch (RuntimeException broken) {
+                log.error("could not check the download sources of the apps", broken);
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            cadence.sleep(CHECK_INTERVAL);
         }
     }
 

@@ -81,7 +81,7 @@ final class EffectRunner implements AutoCloseable {
     private void recordReady(Session session) {
         SessionRuntime sessionRuntime = agentContext.runtimes().get(session.id());
         if (sessionRuntime == null) return;
-        var now = agentContext.time().instant();
+        var now = agentContext.now();
         sessionRuntime.recordInput(now);
         Duration took = Duration.between(session.since(), now);
         agentContext.updateRecord(sessionRuntime, known -> known.ready(now));
@@ -103,12 +103,7 @@ final class EffectRunner implements AutoCloseable {
             });
     }
 
-    @FunctionalInterface
-    private interface Task {
-        void run() throws InterruptedException;
-    }
-
-    private void run(ExecutorService threads, SessionId id, Task task) {
+    private void run(ExecutorService threads, SessionId id, Threads.Work task) {
         try {
             threads.execute(Threads.untilInterrupted(() -> {
                 try {

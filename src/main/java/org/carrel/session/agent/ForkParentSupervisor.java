@@ -198,7 +198,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
 
     private void reconcileApp(App app, String fingerprint, Node node) throws InterruptedException {
         List<Session> all = live(app.id());
-        Instant oldest = agentContext.time().instant().minus(MAX_AGE);
+        Instant oldest = agentContext.now().minus(MAX_AGE);
         List<Session> upToDate = all.stream()
                 .filter(one -> PreloadedSessionKeys.match(Role.ITSELF, one.key(), fingerprint)
                         && one.since().isAfter(oldest))
@@ -230,16 +230,13 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     }
 
     private Optional<Instant> readyAt(Session parent) {
-        return Optional.ofNullable(agentContext.runtimes().get(parent.id()))
-                .flatMap(runtime -> runtime.record().readyAt());
+        return agentContext.recordOf(parent.id()).flatMap(SessionRecord::readyAt);
     }
 
     /// Returns the time at which the session's process started. For a warm session, this can be long before a user
     /// claimed it.
     private Instant startedAt(Session session) {
-        return Optional.ofNullable(agentContext.runtimes().get(session.id()))
-                .map(runtime -> runtime.record().startedAt())
-                .orElse(session.since());
+        return agentContext.recordOf(session.id()).map(SessionRecord::startedAt).orElse(session.since());
     }
 
     private void start(App app, String fingerprint, List<Session> others, Node node) throws InterruptedException {

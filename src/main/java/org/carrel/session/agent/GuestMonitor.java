@@ -84,7 +84,7 @@ final class GuestMonitor {
             used = used.plus(
                     new Resources((int) Math.round(guest.cpuPercent() * MILLICORES_PER_PERCENT), guest.memoryBytes()));
         }
-        agentContext.events().send(new NodeEvent.GuestsMeasured(new Guests(count, used)));
+        agentContext.send(new NodeEvent.GuestsMeasured(new Guests(count, used)));
     }
 
     private static List<GuestSessions.Guest> guests(GuestSessions server) {

@@ -26,7 +26,6 @@ final class MetadataFile {
     private static final String HEADER_PREFIX = "carrel-metadata 1 ";
     private static final int MAX_BYTES = 1 << 20;
 
-    private final Path directory;
     private final Path file;
     private final Path backup;
     private final boolean wasLost;
@@ -39,7 +38,7 @@ final class MetadataFile {
     }
 
     private MetadataFile(Path directory) {
-        this.directory = directory;
+
         this.file = directory.resolve("metadata");
         this.backup = directory.resolve("metadata.bak");
         // The primary file is written before the backup, so the primary is newer if they differ.

@@ -8,6 +8,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.node.RestartBackoff;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
@@ -89,11 +90,7 @@ final class ServiceReplicaRunner {
     }
 
     private static String describe(End end) {
-        List<String> lines = switch (end) {
-            case End.Exited(var status, var last) -> last;
-            case End.Failed(var cause, var last) -> last;
-            case End.Stopped _, End.Idle _, End.Lost _ -> List.of();
-        };
+        List<String> lines = EndParts.of(end).lastLines();
         return end.sentence() + (lines.isEmpty() ? "" : ": " + lines.getLast());
     }
 

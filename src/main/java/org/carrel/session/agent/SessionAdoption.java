@@ -43,7 +43,7 @@ final class SessionAdoption {
     SessionAdoption(AgentContext agentContext, UserStatuses users) {
         this.agentContext = agentContext;
         this.users = users;
-        this.now = agentContext.time().instant();
+        this.now = agentContext.now();
     }
 
     List<Adopted> adopt() throws IOException {

@@ -100,17 +100,15 @@ final class SessionMonitor implements AutoCloseable {
     }
 
     private void run() throws InterruptedException {
-        Duration pause = agentContext.settings().sampleInterval().compareTo(CHECK_INTERVAL) < 0
-                ? agentContext.settings().sampleInterval()
-                : CHECK_INTERVAL;
+        Duration sampleInterval = agentContext.settings().sampleInterval();
+        Duration pause = sampleInterval.compareTo(CHECK_INTERVAL) < 0 ? sampleInterval : CHECK_INTERVAL;
         long nextSample = System.nanoTime();
         try (Feed<View> updates = views.follow()) {
             while (!updates.ended()) {
                 try {
                     checkSessions();
                     if (System.nanoTime() >= nextSample) {
-                        nextSample = System.nanoTime()
-                                + agentContext.settings().sampleInterval().toNanos();
+                        nextSample = System.nanoTime() + sampleInterval.toNanos();
                         sample();
                         agentContext.retryFailedWrites();
                     }
@@ -243,36 +241,34 @@ final class SessionMonitor implements AutoCloseable {
 
     private Sample sample(SampleTarget target, Measurement measurement) throws InterruptedException {
         Session session = target.session();
+        SessionRuntime runtime = target.runtime();
         UsageHistory usageHistory = histories.computeIfAbsent(session.id(), any -> new UsageHistory());
         usageHistory.add(measurement.usage(), measurement.nanos());
-        target.runtime().recordUsage(measurement.usage());
-        Instant now = agentContext.time().instant();
+        runtime.recordUsage(measurement.usage());
+        Instant now = agentContext.now();
         measurement
                 .activity()
                 .flatMap(Activity::lastUse)
-                .filter(use -> use.isAfter(target.runtime().lastInput()) && !use.isAfter(now))
-                .ifPresent(target.runtime()::recordInput);
-        Instant lastInput = target.runtime().lastInput();
-        Instant ready = target.runtime().record().readyAt().orElse(session.since());
-        if (IdleDecision.isBusy(measurement.working(), usageHistory.cpuPercent()))
-            target.runtime().recordBusy(now);
+                .filter(use -> use.isAfter(runtime.lastInput()) && !use.isAfter(now))
+                .ifPresent(runtime::recordInput);
+        Instant lastInput = runtime.lastInput();
+        Instant ready = runtime.record().readyAt().orElse(session.since());
+        if (IdleDecision.isBusy(measurement.working(), usageHistory.cpuPercent())) runtime.recordBusy(now);
         ActivitySignals useSignals = new ActivitySignals(
                 nonNegative(Duration.between(ready, now)),
                 nonNegative(Duration.between(lastInput, now)),
-                target.runtime().connections(),
+                runtime.connections(),
                 measurement.working(),
                 usageHistory.cpuPercent(),
-                nonNegative(Duration.between(target.runtime().lastBusy(), now)));
+                nonNegative(Duration.between(runtime.lastBusy(), now)));
         LastUseFile note = new LastUseFile(useSignals.sinceInput(), useSignals.sinceBusy());
-        note.write(
-                agentContext.journal().directory(session.id()), target.runtime().swapSavedIdleTimes(note));
-        if (useSignals.connections() > 0) target.runtime().recordOpenPage(now);
+        note.write(agentContext.journal().directory(session.id()), runtime.swapSavedIdleTimes(note));
+        if (useSignals.connections() > 0) runtime.recordOpenPage(now);
         IdleVerdict verdict = drainVerdict(target, useSignals)
                 .or(() -> visitorLeftVerdict(target, useSignals, now))
                 .orElseGet(() -> IdleDecision.decide(idlePolicy(target), useSignals, now));
         // Stop the session only if its CPU usage is known and no input has arrived during this check.
-        boolean sure =
-                usageHistory.hasCpuRate() && lastInput.equals(target.runtime().lastInput());
+        boolean sure = usageHistory.hasCpuRate() && lastInput.equals(runtime.lastInput());
         if (verdict instanceof IdleVerdict.Stop(var reason) && sure)
             eventLoop.send(new NodeEvent.Stop(session.id(), new End.Idle(reason + restoreHint(session))));
         return new Sample(
@@ -280,7 +276,7 @@ final class SessionMonitor implements AutoCloseable {
                 measurement.usage().pssBytes(),
                 usageHistory.cpuHistory(),
                 usageHistory.memoryHistory(),
-                target.runtime().connections(),
+                runtime.connections(),
                 lastInput,
                 verdict,
                 measurement.activity().flatMap(Activity::project));

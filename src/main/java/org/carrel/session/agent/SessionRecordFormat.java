@@ -190,16 +190,14 @@ final class SessionRecordFormat {
                 optional(tree, "warmSince", at -> Instant.parse(at.asText())),
                 optional(tree, "directory", JsonNode::asText),
                 new Selection(texts(tree.path("chosen"))),
-                gpus(tree.path("gpuNames")),
+                strings(tree.path("gpuNames")),
                 optional(tree, "account", account -> new AccountId(account.asText())),
                 optional(tree, "publishedApp", JsonNode::asText),
                 optional(tree, "release", JsonNode::asText));
     }
 
-    private static List<String> gpus(JsonNode array) {
-        List<String> names = new ArrayList<>();
-        array.forEach(name -> names.add(name.asText()));
-        return names;
+    private static List<String> strings(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
     }
 
     private static Probe probe(JsonNode tree) throws IOException {
@@ -244,8 +242,7 @@ final class SessionRecordFormat {
 
     private static End end(JsonNode tree) {
         String text = tree.path("text").asText();
-        List<String> lines = new ArrayList<>();
-        tree.path("lines").forEach(line -> lines.add(line.asText()));
+        List<String> lines = strings(tree.path("lines"));
         String is = tree.path("is").asText();
         return switch (is) {
             case "stopped" -> new End.Stopped(text);

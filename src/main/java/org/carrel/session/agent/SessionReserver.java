@@ -24,36 +24,16 @@ import org.carrel.session.kind.KindDriver;
 
 /// Handles requests for new sessions on this node. It reports any problem that prevents the start, and otherwise asks
 /// the event loop to reserve a session.
-final class SessionReserver {
+record SessionReserver(
+        AgentContext agentContext,
+        UserStatuses users,
+        ViewPublisher viewPublisher,
+        AppCatalog appCatalog,
+        AgentEventLoop eventLoop,
+        GuestMonitor guests,
+        SessionMonitor sessionMonitor,
+        WarmSessionSupervisor warmSupervisor) {
     private static final String BUSY = "the request timed out because this server is busy; try again in a moment";
-
-    private final AgentContext agentContext;
-    private final UserStatuses users;
-    private final ViewPublisher viewPublisher;
-    private final AppCatalog appCatalog;
-    private final AgentEventLoop eventLoop;
-    private final GuestMonitor guests;
-    private final SessionMonitor sessionMonitor;
-    private final WarmSessionSupervisor warmSupervisor;
-
-    SessionReserver(
-            AgentContext agentContext,
-            UserStatuses users,
-            ViewPublisher viewPublisher,
-            AppCatalog appCatalog,
-            AgentEventLoop eventLoop,
-            GuestMonitor guests,
-            SessionMonitor sessionMonitor,
-            WarmSessionSupervisor warmSupervisor) {
-        this.agentContext = agentContext;
-        this.users = users;
-        this.viewPublisher = viewPublisher;
-        this.appCatalog = appCatalog;
-        this.eventLoop = eventLoop;
-        this.guests = guests;
-        this.sessionMonitor = sessionMonitor;
-        this.warmSupervisor = warmSupervisor;
-    }
 
     /// See `Agent.start`.
     StartResult start(SessionKey key, RequestId requestId) throws InterruptedException {

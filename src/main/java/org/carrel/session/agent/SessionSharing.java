@@ -100,8 +100,7 @@ final class SessionSharing {
     /// Returns the reason why the session cannot be shared with this role, or empty if it can be shared.
     private Optional<String> reasonNotShareable(Session session, ShareRole role) {
         if (!(session.owner() instanceof UserId)) return Optional.of("only sessions of signed-in users can be shared");
-        Optional<SessionRecord> record =
-                Optional.ofNullable(agentContext.runtimes().get(session.id())).map(SessionRuntime::record);
+        Optional<SessionRecord> record = agentContext.recordOf(session.id());
         KindDriver driver = agentContext.kinds().get(session.kind());
         if (record.isEmpty() || driver == null)
             return Optional.of("this session is not running; start the session again");

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Stops a session and cleans up after it. The methods block, and each call runs on its own virtual thread.
-final class SessionShutdown {
+record SessionShutdown(AgentContext agentContext) {
     private static final Logger log = LoggerFactory.getLogger(SessionShutdown.class);
     private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(5);
     private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(50);
@@ -51,25 +51,18 @@ final class SessionShutdown {
     /// The maximum number of attempts to delete a session's files. The attempts span about an hour.
     private static final int MAX_DELETE_ATTEMPTS = 60;
 
-    private final AgentContext agentContext;
-
-    SessionShutdown(AgentContext agentContext) {
-        this.agentContext = agentContext;
-    }
-
     /// Runs the stop steps of the session's kind, gentlest first, and then sends SIGKILL. The end is reported only
     /// if it was observed. Otherwise, the node later requests a forced stop, which is ignored while a graceful stop
     /// is still in progress.
     void stop(Session session, Workload workload, boolean force) throws InterruptedException {
-        Optional<SessionRuntime> sessionRuntime =
-                Optional.ofNullable(agentContext.runtimes().get(session.id()));
+        Optional<SessionRuntime> sessionRuntime = agentContext.runtimeOf(session.id());
         if (force && sessionRuntime.filter(SessionRuntime::isAwaitingStop).isPresent()) return;
         if (sessionRuntime.isPresent() && session.state() instanceof Draining draining)
             agentContext.updateRecord(sessionRuntime.get(), known -> known.stopping(draining.because()));
         boolean ended = agentContext.isAttached(workload.handle()) && sessionRuntime.isPresent()
                 ? stopAttached(session.id(), workload, sessionRuntime.get())
                 : stopWorkload(session.id(), workload, sessionRuntime, force);
-        if (ended) agentContext.events().send(new NodeEvent.Gone(session.id(), new End.Stopped("carrel")));
+        if (ended) agentContext.send(new NodeEvent.Gone(session.id(), new End.Stopped("carrel")));
     }
 
     private boolean stopWorkload(
@@ -154,8 +147,7 @@ final class SessionShutdown {
     /// Removes the session's sockets, temporary files and stray processes, and records its end on disk.
     void clean(Session session) {
         SessionId id = session.id();
-        Optional<SessionRuntime> sessionRuntime =
-                Optional.ofNullable(agentContext.runtimes().get(id));
+        Optional<SessionRuntime> sessionRuntime = agentContext.runtimeOf(id);
         Optional<SessionRecord> record = sessionRuntime.map(SessionRuntime::record);
         record.flatMap(SessionRecord::handle).ifPresent(handle -> clean(id, handle));
         if (session.state() instanceof Ended(var _, var at))

@@ -144,25 +144,21 @@ final class SessionStartup {
             Endpoint endpoint = location.nodeEndpoint();
             Optional<SignOn> signOn = driver.signOn(app, session.owner());
             KindDriver.Secret secret = AgentContext.newSecret();
-            Plan plan = plan(
-                    driver,
-                    session,
-                    app,
-                    new Site(
-                            id,
-                            location.directory(),
-                            location.appEndpoint(),
-                            prefix(session, app),
-                            secret,
-                            session.key().name()));
+            Site site = new Site(
+                    id,
+                    location.directory(),
+                    location.appEndpoint(),
+                    prefix(session, app),
+                    secret,
+                    session.key().name());
+            Plan plan = plan(driver, session, app, site);
             SessionRecord record = initialRecord(session, app, endpoint, secret, signOn, plan);
             agentContext.journal().write(record);
             agentContext.disk().recordSuccess();
-            SessionRuntime runtime =
-                    new SessionRuntime(record, agentContext.time().instant());
+            SessionRuntime runtime = new SessionRuntime(record, agentContext.now());
             agentContext.runtimes().put(id, runtime);
             failpoint.at("after intent");
-            runtime.recordLaunch(agentContext.time().instant());
+            runtime.recordLaunch(agentContext.now());
             Pieces extras =
                     buildExtras(session, app, plan, runsAsOwner(session, app, driver), homes, location.directory());
             LaunchSpec spec = spec(session, app, driver, location.appEndpoint(), signOn, plan, extras);
@@ -176,7 +172,7 @@ final class SessionStartup {
             // marker.
             agentContext.updateRecord(runtime, known -> known.launched(handle));
             failpoint.at("after handle");
-            agentContext.events().send(new NodeEvent.Launched(id, agentContext.workload(handle, endpoint)));
+            agentContext.send(new NodeEvent.Launched(id, agentContext.workload(handle, endpoint)));
         } catch (LaunchException e) {
             reportLaunchFailure(session, "could not launch the session: " + e.getMessage());
         } catch (ClosedByInterruptException e) {
@@ -230,7 +226,7 @@ final class SessionStartup {
         boolean[] reportedProgress = {false};
         AppImages.ProgressListener fetched = percent -> {
             reportedProgress[0] = true;
-            agentContext.events().send(new NodeEvent.Fetching(id, OptionalInt.of(percent)));
+            agentContext.send(new NodeEvent.Fetching(id, OptionalInt.of(percent)));
         };
         Optional<AppImages> images = launcher.capability(AppImages.class);
         if (images.isPresent()) images.get().prepare(app, fetched);
@@ -244,7 +240,7 @@ final class SessionStartup {
             throw new LaunchException(String.valueOf(lacking.getMessage()), lacking);
         }
         if (!reportedProgress[0]) return true;
-        agentContext.events().send(new NodeEvent.Fetching(id, OptionalInt.empty()));
+        agentContext.send(new NodeEvent.Fetching(id, OptionalInt.empty()));
         return isStarting(id);
     }
 
@@ -275,7 +271,7 @@ final class SessionStartup {
         SessionRuntime runtime = shared.isPresent()
                 ? agentContext.runtimes().computeIfAbsent(id, _ -> seat(session, workload, shared.get()))
                 : runtime(id);
-        runtime.recordInput(agentContext.time().instant());
+        runtime.recordInput(agentContext.now());
         LastUseFile.JUST_NOW.write(
                 agentContext.journal().directory(id), runtime.swapSavedIdleTimes(LastUseFile.JUST_NOW));
         try {
@@ -289,26 +285,25 @@ final class SessionStartup {
             agentContext.disk().recordFailure(e);
             String cause =
                     agentContext.disk().findProblem().orElse("could not write the session record: " + e.getMessage());
-            agentContext.events().send(new NodeEvent.ProbeFailed(id, new End.Failed(cause, List.of())));
+            agentContext.send(new NodeEvent.ProbeFailed(id, new End.Failed(cause, List.of())));
             return;
         }
         // The session has already passed its readiness check, so only check that it is still alive.
         WorkloadStatus life = agentContext.inspect(workload.handle());
-        agentContext
-                .events()
-                .send(
-                        isRunning(life)
-                                ? new NodeEvent.ProbeSucceeded(id)
-                                : new NodeEvent.Gone(id, agentContext.startFailure(id, life)));
+        agentContext.send(
+                isRunning(life)
+                        ? new NodeEvent.ProbeSucceeded(id)
+                        : new NodeEvent.Gone(id, agentContext.startFailure(id, life)));
     }
 
     private SessionRuntime seat(Session session, Workload workload, SessionId shared) {
         SessionRecord record = runtime(shared).record().seat(session.id(), session.demand(), workload.handle());
-        return new SessionRuntime(record, agentContext.time().instant());
+        return new SessionRuntime(record, agentContext.now());
     }
 
     private SessionRuntime runtime(SessionId id) {
-        return Optional.ofNullable(agentContext.runtimes().get(id))
+        return agentContext
+                .runtimeOf(id)
                 .orElseThrow(() -> new IllegalStateException("no record found for session " + id));
     }
 
@@ -322,29 +317,25 @@ final class SessionStartup {
         while (isStarting(id)) {
             WorkloadStatus life = agentContext.inspect(workload.handle());
             if (!isRunning(life)) {
-                agentContext.events().send(new NodeEvent.Gone(id, agentContext.startFailure(id, life)));
+                agentContext.send(new NodeEvent.Gone(id, agentContext.startFailure(id, life)));
                 return;
             }
             ProbeResult attempt = probeOnce(workload, record, probeTimeout(deadline));
             if (attempt instanceof ProbeResult.Success) {
                 failpoint.at("answered");
-                agentContext.events().send(new NodeEvent.ProbeSucceeded(id));
+                agentContext.send(new NodeEvent.ProbeSucceeded(id));
                 return;
             }
             if (attempt instanceof ProbeResult.Refused(var reason)) {
-                agentContext
-                        .events()
-                        .send(new NodeEvent.ProbeFailed(id, new End.Failed(reason, agentContext.lastLines(id))));
+                agentContext.send(new NodeEvent.ProbeFailed(id, new End.Failed(reason, agentContext.lastLines(id))));
                 return;
             }
             if (attempt instanceof ProbeResult.NotReady(var reason)) last = reason;
             // A probe that the deadline cut short is inconclusive, so report the result of the previous probe.
-            if (!agentContext.time().instant().isBefore(deadline)) {
+            if (!agentContext.now().isBefore(deadline)) {
                 String cause =
                         "the app was not ready within " + record.startTimeout().toSeconds() + " s: " + last;
-                agentContext
-                        .events()
-                        .send(new NodeEvent.ProbeFailed(id, new End.Failed(cause, agentContext.lastLines(id))));
+                agentContext.send(new NodeEvent.ProbeFailed(id, new End.Failed(cause, agentContext.lastLines(id))));
                 return;
             }
             awaitNextProbe(workload.endpoint(), startNanos);
@@ -382,7 +373,7 @@ final class SessionStartup {
     }
 
     private Duration probeTimeout(Instant deadline) {
-        Duration left = Duration.between(agentContext.time().instant(), deadline);
+        Duration left = Duration.between(agentContext.now(), deadline);
         return left.compareTo(PROBE_TIMEOUT) < 0 ? left : PROBE_TIMEOUT;
     }
 
@@ -467,10 +458,8 @@ final class SessionStartup {
 
     private void reportLaunchFailure(Session session, String cause) throws InterruptedException {
         log.warn("could not launch session session={} app={} cause={}", session.id(), session.app(), cause);
-        agentContext
-                .events()
-                .send(new NodeEvent.LaunchFailed(
-                        session.id(), new End.Failed(cause, agentContext.lastLines(session.id()))));
+        agentContext.send(
+                new NodeEvent.LaunchFailed(session.id(), new End.Failed(cause, agentContext.lastLines(session.id()))));
     }
 
     private static SessionRecord initialRecord(

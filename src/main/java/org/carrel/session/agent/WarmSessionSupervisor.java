@@ -217,12 +217,9 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     /// reports the error.
     private String fingerprint(App app, KindDriver driver, List<String> files) {
         try {
-            return AppFingerprint.digest(
-                    agentContext.settings().node(),
-                    app,
-                    driver,
-                    agentContext.launcher(app).capability(AppImages.class).flatMap(it -> it.contentVersion(app)),
-                    files);
+            Optional<String> imageVersion =
+                    agentContext.launcher(app).capability(AppImages.class).flatMap(it -> it.contentVersion(app));
+            return AppFingerprint.digest(agentContext.settings().node(), app, driver, imageVersion, files);
         } catch (IllegalArgumentException | LaunchException unplanned) {
             return "0";
         }
@@ -230,12 +227,8 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
 
     private void restock(WarmApp app, int wanted, Node node) throws InterruptedException {
         List<Session> present = live(one -> one.app().equals(app.app().id()));
-        WarmSessionPlan restock = WarmSessionPlan.of(
-                present,
-                app.fingerprint(),
-                app.warm().ttl(),
-                wanted,
-                agentContext.time().instant());
+        WarmSessionPlan restock =
+                WarmSessionPlan.of(present, app.fingerprint(), app.warm().ttl(), wanted, agentContext.now());
         for (SessionId id : restock.retire()) node.retire(id, NOT_NEEDED);
         Backoff backoff = backoffs.get(app.app().id());
         if (restock.startCount() == 0 || backoff != null && System.nanoTime() - backoff.notBefore() < 0) return;
@@ -263,7 +256,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     private boolean becameOutdatedQuickly(Session session, WarmApp app) {
         return !(session.state() instanceof Draining)
                 && !PreloadedSessionKeys.match(Role.WARM, session.key(), app.fingerprint())
-                && session.since().isAfter(agentContext.time().instant().minus(RestartBackoff.RESET_AFTER));
+                && session.since().isAfter(agentContext.now().minus(RestartBackoff.RESET_AFTER));
     }
 
     /// Backs off because the app's files keep changing. Without this, an app that writes to its own directory would
@@ -329,8 +322,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     private boolean isStable(Session session) {
         return session.state() instanceof Ready
                 && (!session.owner().is(Role.WARM)
-                        || !session.since()
-                                .isAfter(agentContext.time().instant().minus(RestartBackoff.RESET_AFTER)));
+                        || !session.since().isAfter(agentContext.now().minus(RestartBackoff.RESET_AFTER)));
     }
 
     private int failures(AppId app) {

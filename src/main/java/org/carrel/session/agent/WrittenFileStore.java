@@ -60,17 +60,9 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
         Path zip = directory.resolve(name + ".zip");
         try {
             createDirectory();
-            report(
-                    name,
-                    session,
-                    endedAt,
-                    convert(
-                            collected,
-                            Files.newOutputStream(
-                                    zip,
-                                    StandardOpenOption.CREATE,
-                                    StandardOpenOption.TRUNCATE_EXISTING,
-                                    StandardOpenOption.DSYNC)));
+            OutputStream archive = Files.newOutputStream(
+                    zip, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.DSYNC);
+            report(name, session, endedAt, convert(collected, archive));
         } catch (ClosedByInterruptException closing) {
             throw closing; // The agent tries again after its restart.
         } catch (IOException failed) {

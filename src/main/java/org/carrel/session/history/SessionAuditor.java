@@ -69,9 +69,7 @@ public final class SessionAuditor implements AutoCloseable {
         return switch (end) {
             case End.Stopped stopped -> stopped.who();
             case End.Idle idle -> CULLER;
-            case End.Exited exited -> "";
-            case End.Failed failed -> "";
-            case End.Lost lost -> "";
+            case End.Exited _, End.Failed _, End.Lost _ -> "";
         };
     }
 }

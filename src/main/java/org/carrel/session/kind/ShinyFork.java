@@ -9,7 +9,7 @@ import org.carrel.domain.app.App;
 /// Forks Shiny sessions from an R process that has already loaded the app (docs/adr/0030). Two small Perl programs wrap
 /// R. `parent.pl` responds on the parent's socket. `child.pl` represents the forked child within its session, and has
 /// the session's shim and log. See those files for details.
-final class ShinyFork implements KindDriver.Forking {
+record ShinyFork(ShinyDriver driver) implements KindDriver.Forking {
     private static final KindDriver.Probe READY = new KindDriver.Probe.Greeting("carrel-fork/1", 14);
 
     private static final Map<String, String> PARENT =
@@ -27,12 +27,6 @@ final class ShinyFork implements KindDriver.Forking {
     private static final String NO_DOCUMENT = """
             message("%san R Markdown document is rendered separately for each session"); \
             quit(save = "no", status = 75L)""".formatted(REFUSED);
-
-    private final ShinyDriver driver;
-
-    ShinyFork(ShinyDriver driver) {
-        this.driver = driver;
-    }
 
     @Override
     public KindDriver.Plan parent(App app, KindDriver.Site site) {

@@ -12,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.placement.PlacementEvent;
@@ -59,15 +60,11 @@ final class Placement {
             ConcurrencyLimiter limiter,
             Readiness ready,
             InstantSource time,
-            CompletionListener completion) {}
+            Consumer<Placement> completion) {}
 
     /// Reports whether this node has finished discovering the other cluster members.
     interface Readiness {
         boolean isReady();
-    }
-
-    interface CompletionListener {
-        void onFinished(Placement placement);
     }
 
     Placement(PlacementRequest request, String ticket, String placementId, Context context) {
@@ -174,7 +171,7 @@ final class Placement {
                     new PlacementOutcome.Unplaceable("an internal error occurred while choosing a server; try again")));
         } finally {
             permit.release();
-            context.completion().onFinished(this);
+            context.completion().accept(this);
         }
     }
 

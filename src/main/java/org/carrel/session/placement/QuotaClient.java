@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -24,6 +25,7 @@ import org.carrel.domain.quota.Limit;
 import org.carrel.domain.quota.QuotaAnswer;
 import org.carrel.domain.quota.QuotaCall;
 import org.carrel.domain.quota.QuotaExceeded;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
@@ -106,18 +108,13 @@ final class QuotaClient {
     }
 
     private StartResult withEstimatedWait(StartResult refusal) {
-        return refusal
-                        instanceof
-                        StartResult.Waiting(PlacementStage.AtLimit(var limit, var place), var again, var unknown)
-                ? new StartResult.Waiting(
-                        new PlacementStage.AtLimit(limit, place),
-                        again,
-                        parts.recentEnds()
-                                .estimateWait(
-                                        place,
-                                        session ->
-                                                limit.counted().includes(session.key(), parts.catalog()::quotaGroup)))
-                : refusal;
+        if (!(refusal instanceof StartResult.Waiting(PlacementStage.AtLimit(var limit, var place), var again, var _)))
+            return refusal;
+        Predicate<Session> freesPlace = session -> limit.counted().includes(session.key(), parts.catalog()::quotaGroup);
+        return new StartResult.Waiting(
+                new PlacementStage.AtLimit(limit, place),
+                again,
+                parts.recentEnds().estimateWait(place, freesPlace));
     }
 
     private Optional<StartResult> requestPermit(SessionRequest start, List<Limit> limits) throws InterruptedException {

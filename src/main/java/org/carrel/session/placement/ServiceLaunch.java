@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.carrel.base.Threads;
 import org.carrel.base.http.BufferedFeed;
 import org.carrel.cluster.Nodes;
@@ -125,13 +126,8 @@ final class ServiceLaunch {
 
     private int start(ServiceScaling serviceScaling) throws InterruptedException {
         Queue<NodeName> candidates = new ConcurrentLinkedQueue<>(serviceScaling.candidates());
-        List<Integer> places = new ArrayList<>();
-        for (int i = 0;
-                i
-                        < Math.min(
-                                serviceScaling.missing(),
-                                serviceScaling.candidates().size());
-                i++) places.add(i);
+        int count = Math.min(serviceScaling.missing(), candidates.size());
+        List<Integer> places = IntStream.range(0, count).boxed().toList();
         return inParallel(places, place -> {
             for (NodeName node = candidates.poll(); node != null; node = candidates.poll())
                 if (start(node)) return true;

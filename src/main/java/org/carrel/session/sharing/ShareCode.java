@@ -15,8 +15,7 @@ public record ShareCode(SessionId session, String secret) {
     private static final Pattern PATTERN = Pattern.compile("[a-z2-7]{16}-[0-9a-f]{32}");
 
     public static ShareCode generate(SessionId session) {
-        byte[] secret = RandomBytes.next(SECRET_BYTES);
-        return new ShareCode(session, HexFormat.of().formatHex(secret));
+        return new ShareCode(session, RandomBytes.hex(SECRET_BYTES));
     }
 
     public static Optional<ShareCode> parse(String text) {

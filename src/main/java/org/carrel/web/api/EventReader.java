@@ -4,8 +4,10 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.carrel.base.http.client.HttpExchange;
+import org.carrel.base.json.Json;
 
 /// Reads a stream of server-sent events (HTML Living Standard, "Server-sent events"). Only the `event` and `data`
 /// fields are supported. Reading blocks, and calling `close` from another thread aborts it.
@@ -21,7 +23,11 @@ public final class EventReader implements Closeable {
     }
 
     /// @param name the event's name, which defaults to `message`
-    public record Event(String name, String data) {}
+    public record Event(String name, String data) {
+        public <T> T dataAs(Class<T> type) throws IOException {
+            return Json.readResponse(data.getBytes(StandardCharsets.UTF_8), type);
+        }
+    }
 
     /// Returns the next event, or empty if the server has ended the stream.
     public Optional<Event> next() throws IOException {

@@ -42,7 +42,7 @@ record BookmarkRedirect(PortalLinks links, SessionLookup lookup) {
                 .flatMap(user -> lookup.findOwnSession(id, user))
                 .filter(own -> own.state().isLive())
                 .isPresent()) return Optional.empty();
-        Optional<Session> recent = lookup.views().current().session(id);
+        Optional<Session> recent = lookup.findSession(id);
         // A search of the history asks every node, so anonymous requests cannot start one.
         return recent.isPresent() || request.principal().isEmpty()
                 ? recent

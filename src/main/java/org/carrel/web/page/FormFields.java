@@ -46,4 +46,9 @@ public record FormFields(Map<String, String> fields) {
     public String field(String name) {
         return fields.getOrDefault(name, "");
     }
+
+    /// Reads the form and returns one field. The result is empty if the field is missing or the form is invalid.
+    static String readField(Request request, String name) throws IOException {
+        return read(request).map(form -> form.field(name)).orElse("");
+    }
 }

@@ -168,7 +168,7 @@ record FramePages(
         RequestHead head = request.head();
         String id = request.parameters().getOrDefault("session", "");
         Optional<Session> session =
-                SessionId.isWellFormed(id) ? lookup.views().current().session(new SessionId(id)) : Optional.empty();
+                SessionId.isWellFormed(id) ? lookup.findSession(new SessionId(id)) : Optional.empty();
         Optional<App> app =
                 session.flatMap(it -> lookup.findEmbeddableApp(it.app().value()));
         if (app.isEmpty() || request.parameters().containsKey("service")) return newWindowPage(head, "/", "/web");
@@ -186,9 +186,7 @@ record FramePages(
     Optional<Answer> unavailablePage(
             Request request, Destination.InSession destination, ProxyFailure failure, String portal, String web) {
         RequestHead head = request.head();
-        Optional<App> embedded = lookup.views()
-                .current()
-                .session(destination.id())
+        Optional<App> embedded = lookup.findSession(destination.id())
                 .flatMap(it -> lookup.findEmbeddableApp(it.app().value()));
         if (embedded.isEmpty())
             return failure instanceof ProxyFailure.Unauthenticated || failure instanceof Verdict.Absent

@@ -68,7 +68,7 @@ record FrameSignInPages(
                     403,
                     "not-meant",
                     "this sign-in request is accepted only when the portal is embedded in another page");
-        String grant = FormFields.read(request).map(it -> it.field("grant")).orElse("");
+        String grant = FormFields.readField(request, "grant");
         String start = "/app/" + app.get().id();
         DeepLink landing = links.deepLink(head);
         return auth.frames()

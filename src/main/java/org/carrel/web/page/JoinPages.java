@@ -78,7 +78,7 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
     }
 
     private Optional<Session> running(SessionId id) {
-        return lookup.views().current().session(id).filter(it -> it.state() instanceof SessionState.Ready);
+        return lookup.findSession(id).filter(it -> it.state() instanceof SessionState.Ready);
     }
 
     private Answer page(Request request, Principal principal, Session session, String code, Optional<ShareLink> link) {
@@ -87,10 +87,7 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
         Optional<JoinRequest> asked = session.sharing().requests().stream()
                 .filter(it -> it.by().equals(principal.user()))
                 .findFirst();
-        SharingRules rules = lookup.catalog()
-                .find(session.app())
-                .map(entry -> entry.app().audience().sharing())
-                .orElse(SharingRules.DEFAULT);
+        SharingRules rules = lookup.sharingRules(session);
         JoinFacts facts = new JoinFacts(
                 responses.title(),
                 session.owner().value(),
@@ -104,7 +101,7 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
                 link.isEmpty() && rules.administrators(),
                 link.isEmpty() ? links.addressOf(session, request.head()) : null,
                 responses.me(request, principal));
-        return responses.writer().page(request.head(), 200, facts);
+        return responses.page(request, facts);
     }
 
     /// Handles the submitted join form.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 
@@ -25,19 +26,15 @@ final class MultiplexedFeed implements Feed<Event> {
         this.openFeeds = feeds.size();
         for (int i = 0; i < feeds.size(); i++) {
             int index = i;
-            Thread.ofVirtual().name("joined-events").start(() -> read(index));
+            Threads.start("joined-events", () -> read(index));
         }
     }
 
-    private void read(int index) {
+    private void read(int index) throws InterruptedException {
         try {
-            try {
-                if (feeds.get(index).isPresent()) read(index, feeds.get(index).get());
-            } finally {
-                emit(new Event("shut", Integer.toString(index)));
-            }
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
+            if (feeds.get(index).isPresent()) read(index, feeds.get(index).get());
+        } finally {
+            emit(new Event("shut", Integer.toString(index)));
         }
     }
 

@@ -15,7 +15,6 @@ import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
-import org.carrel.base.json.Json;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
@@ -29,6 +28,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Visitor;
 import org.carrel.session.access.HandOverCodes;
 import org.carrel.session.access.Machines;
+import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,15 +70,11 @@ record OriginHandoverPages(
         RequestHead head = request.head();
         Optional<Principal> principal = request.principal();
         if (principal.isPresent())
-            return json(Map.of("user", principal.get().user().value()));
-        if (!destination.ownOrigin() || !auth.identities().proxyHeaders().isEmpty()) return json(Map.of());
+            return ApiCall.json(200, Map.of("user", principal.get().user().value()));
+        if (!destination.ownOrigin() || !auth.identities().proxyHeaders().isEmpty()) return ApiCall.json(200, Map.of());
         OriginHandover.StartResult started = auth.handOver().start(head);
-        Answer.Whole answer = json(Map.of("url", toPortal(head, destination.origin(), started)));
+        Answer.Whole answer = ApiCall.json(200, Map.of("url", toPortal(head, destination.origin(), started)));
         return SignInPages.withHeaders(answer, started.cookie().stream().toList());
-    }
-
-    private static Answer.Whole json(Map<String, String> fields) {
-        return Answer.json(200, Json.bytes(fields)).with("Cache-Control", "no-store");
     }
 
     private String toPortal(RequestHead head, Origin origin, OriginHandover.StartResult started) {
@@ -262,9 +258,7 @@ record OriginHandoverPages(
             if (isQuiet(request)) return noContent();
             Optional<Session> visit = visitorPages
                     .findVisitorSession(codeHolder)
-                    .or(() -> lookup.views()
-                            .current()
-                            .session(codeHolder)
+                    .or(() -> lookup.findSession(codeHolder)
                             .filter(it -> Navigation.isFrame(head)
                                     && lookup.findEmbeddableApp(it.app().value())
                                             .isPresent()));

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Header;
@@ -140,14 +141,10 @@ public final class PageWriter {
         List<String> names = new ArrayList<>(
                 now.services().owners().keySet().stream().sorted().toList());
         if (now.hasOwnOrigins(head.host())) now.contentDomain().ifPresent(domain -> names.add("*." + domain));
-        StringBuilder origins = new StringBuilder();
-        for (String name : names)
-            origins.append(' ')
-                    .append(head.scheme())
-                    .append("://")
-                    .append(name)
-                    .append(Addresses.portIn(head.authority()));
-        return origins.toString();
+        String port = Addresses.portIn(head.authority());
+        return names.stream()
+                .map(name -> " " + head.scheme() + "://" + name + port)
+                .collect(Collectors.joining());
     }
 
     /// Escapes JSON for a script element. A `<` could end the script or start a comment, and older engines treat

@@ -154,8 +154,7 @@ record ProviderPages(PageResponses responses, PortalLinks links, ProviderSignIn 
         Optional<RedirectProvider> provider =
                 providers.provider(request.head().path().substring(SIGN_OUT.length()));
         if (provider.isEmpty()) return responses.notFound(request);
-        String token =
-                FormFields.read(request).map(it -> it.field("logout_token")).orElse("");
+        String token = FormFields.readField(request, "logout_token");
         return Answer.empty(providers.handleBackChannelLogout(provider.get(), token) ? 200 : 400)
                 .with("Cache-Control", "no-store");
     }

@@ -11,7 +11,9 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -22,22 +24,33 @@ import org.jspecify.annotations.Nullable;
 /// Finds the sessions and apps that a page may show to a user.
 public record SessionLookup(Views views, History history, AppCatalog catalog, UserStatuses users) {
     String titleOf(AppId app) {
-        return catalog.find(app).map(entry -> entry.app().title()).orElse(app.value());
+        return findApp(app).map(App::title).orElse(app.value());
+    }
+
+    Optional<App> findApp(AppId id) {
+        return catalog.find(id).map(AppCatalog.Entry::app);
+    }
+
+    SharingRules sharingRules(Session session) {
+        return findApp(session.app()).map(app -> app.audience().sharing()).orElse(SharingRules.DEFAULT);
+    }
+
+    Optional<Session> findSession(SessionId id) {
+        return views.current().session(id);
     }
 
     /// Finds an app that other sites may embed for signed-in users. Apps that are open to visitors are excluded,
     /// because they are embedded in visitor mode.
     Optional<App> findEmbeddableApp(String id) {
         if (!AppId.isWellFormed(id)) return Optional.empty();
-        return catalog.find(new AppId(id))
-                .map(AppCatalog.Entry::app)
+        return findApp(new AppId(id))
                 .filter(app -> app.audience().embedding().isAllowed()
                         && app.audience().visitors().isEmpty());
     }
 
     /// Finds a live or recently ended session that the user owns. Other users' sessions are treated as nonexistent.
     Optional<Session> findOwnSession(SessionId id, Principal principal) {
-        return views.current().session(id).filter(it -> AccessPolicy.owns(principal.user(), it, users));
+        return findSession(id).filter(it -> AccessPolicy.owns(principal.user(), it, users));
     }
 
     /// The live session that the key's owner has under this key.
@@ -48,8 +61,7 @@ public record SessionLookup(Views views, History history, AppCatalog catalog, Us
     /// Finds a session that the user owns or has joined as a participant.
     Optional<Session> findUsableSession(SessionId id, Principal principal) {
         return findOwnSession(id, principal)
-                .or(() -> views.current()
-                        .session(id)
+                .or(() -> findSession(id)
                         .filter(it -> it.sharing().participant(principal.user()).isPresent())
                         .filter(it -> AccessPolicy.admits(principal, it, appOf(it), users)));
     }
@@ -78,10 +90,6 @@ public record SessionLookup(Views views, History history, AppCatalog catalog, Us
         Optional<LogReaders> readers = catalog.logReaders(session);
         if (readers.isPresent()
                 && request.principal().filter(readers.get()::include).isEmpty()) return List.of();
-        return switch (end) {
-            case End.Exited exited -> exited.lastLines();
-            case End.Failed failed -> failed.lastLines();
-            case End.Stopped _, End.Idle _, End.Lost _ -> List.of();
-        };
+        return EndParts.of(end).lastLines();
     }
 }

@@ -63,7 +63,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
         // Do not automatically sign in a user who has just signed out.
         Optional<Answer> known = out ? Optional.empty() : signInByProxy(request, next);
         if (known.isPresent()) return known.get();
-        return form(request, 200, next, "", out ? "signed-out" : "", "", Optional.empty());
+        return form(request, 200, next, "", out ? "signed-out" : "", "");
     }
 
     /// Reports a proxy that identifies the user only on the sign-in page. Redirecting would cause an endless loop.
@@ -90,7 +90,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
         return auth.proxySignIn().attempt(head).map(attempt -> switch (attempt) {
             case ProxySignIn.Attempt.Success(var cookie) -> withHeaders(PageWriter.redirect(302, next), cookie);
             case ProxySignIn.Attempt.Refused(var messageKey, var reason) ->
-                form(request, 403, next, "", messageKey, reason, Optional.empty());
+                form(request, 403, next, "", messageKey, reason);
         });
     }
 
@@ -101,14 +101,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
                     request, 403, "refused", "Sign-in failed", "Use this portal's own sign-in page: " + foreign.get());
         Optional<FormFields> form = FormFields.read(request);
         if (form.isEmpty())
-            return form(
-                    request,
-                    400,
-                    "/",
-                    "",
-                    "form",
-                    "The sign-in form was incomplete or invalid; try again",
-                    Optional.empty());
+            return form(request, 400, "/", "", "form", "The sign-in form was incomplete or invalid; try again");
         String next = SafePath.orRoot(form.get().field("next"));
         String user = form.get().field("user");
         return switch (auth.signIn().attempt(user, form.get().field("password"), request.head())) {
@@ -124,8 +117,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
                         next,
                         user,
                         "wrong",
-                        "Incorrect user name or password",
-                        Optional.empty());
+                        "Incorrect user name or password");
             case Outcome.Throttled(var left) ->
                 form(request, 429, next, user, "wait", "Too many sign-in attempts; try again later", Optional.of(left));
             case Outcome.Busy(var left) ->
@@ -144,12 +136,10 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
                         next,
                         "",
                         "confirms-only",
-                        "This password only confirms sensitive changes; sign in with your organization's account",
-                        Optional.empty());
+                        "This password only confirms sensitive changes; sign in with your organization's account");
             case Outcome.Blocked(var restriction) ->
-                form(request, 403, next, user, restriction.code(), restriction.message(), Optional.empty());
-            case Outcome.Refused(var messageKey, var reason) ->
-                form(request, 403, next, user, messageKey, reason, Optional.empty());
+                form(request, 403, next, user, restriction.code(), restriction.message());
+            case Outcome.Refused(var messageKey, var reason) -> form(request, 403, next, user, messageKey, reason);
             case Outcome.Unreachable() ->
                 form(
                         request,
@@ -165,12 +155,8 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     /// Shows a confirmation page, because a GET request must not sign the user out.
     Answer offerSignOut(Request request) {
         return request.principal()
-                .<Answer>map(principal -> responses
-                        .writer()
-                        .page(
-                                request.head(),
-                                200,
-                                new SignOutFacts(responses.title(), responses.me(request, principal))))
+                .<Answer>map(principal ->
+                        responses.page(request, new SignOutFacts(responses.title(), responses.me(request, principal))))
                 .orElseGet(() -> PageWriter.redirect(302, "/sign-in?out"));
     }
 
@@ -179,12 +165,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
         if (request.authMethod() == AuthMethod.COOKIE) {
             Optional<String> objection = script
                     ? auth.csrf().checkRequest(request)
-                    : auth.csrf()
-                            .checkForm(
-                                    request,
-                                    FormFields.read(request)
-                                            .map(it -> it.field("csrf"))
-                                            .orElse(""));
+                    : auth.csrf().checkForm(request, FormFields.readField(request, "csrf"));
             if (objection.isPresent())
                 return script
                         ? ProblemResponses.withCode(request.head(), 403, "not-meant", objection.get())
@@ -192,15 +173,14 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
             auth.signOut(request.head());
             if (request.principal().map(Principal::user).orElse(null) instanceof UserId user)
                 actions.sharing().leaveAll(user, actions.views().current(), request.head());
-            request.principal()
-                    .ifPresent(principal -> actions.audit()
-                            .note(Entry.of(EventType.SIGN_OUT, principal.user(), Entry.OK)
-                                    .withRequest(request.head())));
-            request.principal()
-                    .ifPresent(principal -> LOG.info(
-                            "user signed out user={} request={}",
-                            principal.user(),
-                            request.head().id()));
+            request.principal().map(Principal::user).ifPresent(user -> {
+                actions.audit()
+                        .note(Entry.of(EventType.SIGN_OUT, user, Entry.OK).withRequest(request.head()));
+                LOG.info(
+                        "user signed out user={} request={}",
+                        user,
+                        request.head().id());
+            });
         }
         Optional<URI> target =
                 providers.signOutUrl(request.head()).or(() -> auth.proxySignIn().signOutUrl(request.head()));
@@ -215,6 +195,10 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     /// Returns the URL that the page's script should open after the sign-out.
     private static Answer.Whole next(URI target) {
         return Answer.json(200, Json.bytes(Map.of("next", target.toString())));
+    }
+
+    private Answer.Whole form(Request request, int status, String next, String user, String problem, String message) {
+        return form(request, status, next, user, problem, message, Optional.empty());
     }
 
     private Answer.Whole form(

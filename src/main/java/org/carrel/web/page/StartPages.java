@@ -96,10 +96,7 @@ record StartPages(
 
     /// Handles the submitted consent form.
     Answer submitConsent(Request request, Principal principal) throws IOException, InterruptedException {
-        Optional<String> objection = auth.csrf()
-                .checkForm(
-                        request,
-                        FormFields.read(request).map(it -> it.field("csrf")).orElse(""));
+        Optional<String> objection = auth.csrf().checkForm(request, FormFields.readField(request, "csrf"));
         if (objection.isPresent())
             return responses.refusal(request, 403, "refused", "The session was not started", objection.get());
         Optional<StartTarget> target = resolveTarget(request, principal);
@@ -119,7 +116,7 @@ record StartPages(
                 yield endedPages.endedPage(request, session.get(), ended.end(), startUrl, "", "/web");
             }
             case SessionState.Reserved _, SessionState.Starting _, SessionState.Draining _ ->
-                responses.writer().page(request.head(), 200, waitingFacts(request, principal, session.get()));
+                responses.page(request, waitingFacts(request, principal, session.get()));
         };
     }
 
@@ -162,10 +159,8 @@ record StartPages(
     private boolean shouldFailOver(Request request, Session existing, View view) {
         return request.parameters().containsKey(DeepLink.ELSEWHERE)
                 || view.unreachableSince(existing)
-                        .filter(since -> lookup.catalog()
-                                .find(existing.app())
-                                .filter(entry -> settings.failover().isDue(entry.app(), since))
-                                .isPresent())
+                        .flatMap(since -> lookup.findApp(existing.app())
+                                .filter(app -> settings.failover().isDue(app, since)))
                         .isPresent();
     }
 
@@ -178,6 +173,8 @@ record StartPages(
 
     private Answer nodeUnreachablePage(Request request, Session session, Instant since) {
         String start = PortalLinks.startPath(session.key());
+        Optional<App> app = lookup.findApp(session.app());
+        SessionFailoverRule failover = settings.failover();
         NodeUnreachableFacts facts = new NodeUnreachableFacts(
                 responses.title(),
                 lookup.titleOf(session.app()),
@@ -186,15 +183,8 @@ record StartPages(
                 SESSIONS + "/" + session.id(),
                 deepLink(request).appendTo(start),
                 deepLink(request).appendTo(start, DeepLink.ELSEWHERE + "=1"),
-                lookup.catalog()
-                        .find(session.app())
-                        .flatMap(entry -> settings.failover().failoverTime(entry.app(), since))
-                        .orElse(null),
-                lookup.catalog()
-                        .find(session.app())
-                        .filter(entry -> settings.failover().keepsFiles().test(entry.app()))
-                        .map(_ -> session.owner().value())
-                        .orElse(null));
+                app.flatMap(it -> failover.failoverTime(it, since)).orElse(null),
+                app.filter(failover.keepsFiles()).isPresent() ? session.owner().value() : null);
         return responses.writer().statusPage(request.head(), 503, facts);
     }
 
@@ -287,7 +277,7 @@ record StartPages(
                 csrf,
                 deepLink(request).appendTo(PortalLinks.startPath(target.key())),
                 responses.me(request, principal));
-        return responses.writer().page(request.head(), 200, facts);
+        return responses.page(request, facts);
     }
 
     private String queueUrl(Request request, SessionKey key, RequestId ticket, Optional<NodeName> on) {

@@ -1,6 +1,5 @@
 package org.carrel.web.page;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -10,7 +9,6 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.View;
-import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
@@ -23,6 +21,7 @@ import org.carrel.session.ProgressFeed;
 import org.carrel.web.api.SharingInfo;
 import org.carrel.web.page.PageFacts.ToolbarState;
 import org.carrel.web.rest.Banners;
+import org.carrel.web.rest.SessionMapper;
 
 /// Builds the state that is sent to a session's toolbar.
 record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners banners) {
@@ -38,13 +37,6 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
         Optional<IdleVerdict> verdict = session.state() instanceof SessionState.Ready
                 ? view.sample(session.id()).map(Sample::verdict)
                 : Optional.empty();
-        Optional<String> reason = switch (session.state()) {
-            case SessionState.Ended ended -> Optional.of(ended.end().sentence());
-            case SessionState.Draining draining ->
-                Optional.of(draining.because().sentence());
-            case SessionState.Reserved _, SessionState.Starting _, SessionState.Ready _ ->
-                verdict.map(IdleVerdict::reason);
-        };
         String portal = links.portalOrigin(head);
         OptionalInt percent = VisitorPages.percent(ProgressFeed.of(session));
         return new ToolbarState(
@@ -59,9 +51,9 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                 isStarting(session) ? VisitorPages.stageKey(ProgressFeed.of(session)) : null,
                 percent.isPresent() ? (Integer) percent.getAsInt() : null,
                 session.owner() instanceof Visitor,
-                verdict.map(ToolbarStateBuilder::verdictName).orElse(null),
-                reason.orElse(null),
-                verdict.flatMap(ToolbarStateBuilder::stopsAt).orElse(null),
+                verdict.map(SessionMapper::verdictName).orElse(null),
+                SessionMapper.reason(session, verdict).orElse(null),
+                verdict.flatMap(SessionMapper::stopsAt).orElse(null),
                 verdict.filter(IdleVerdict::stopsAnyway).isPresent(),
                 session.state().isLive() ? view.unreachableSince(session).orElse(null) : null,
                 portal + "/",
@@ -70,7 +62,7 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                                 ? PortalLinks.startPath(session.key())
                                 : links.restartPath(session, head)),
                 own ? roles(session, head) : List.of(),
-                rules(session).administrators(),
+                lookup.sharingRules(session).administrators(),
                 own && !session.sharing().equals(Sharing.NONE) ? SharingInfo.of(session.sharing()) : null,
                 banners.banners(),
                 session.kind().value(),
@@ -86,35 +78,13 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                                         : Stream.of(session.owner())));
     }
 
-    private SharingRules rules(Session session) {
-        return lookup.catalog()
-                .find(session.app())
-                .map(entry -> entry.app().audience().sharing())
-                .orElse(SharingRules.DEFAULT);
-    }
-
     private List<String> roles(Session session, RequestHead head) {
-        if (!(session.owner() instanceof UserId) || !rules(session).links()) return List.of();
+        if (!(session.owner() instanceof UserId)
+                || !lookup.sharingRules(session).links()) return List.of();
         return links.sharingRoles(session, head);
     }
 
     private static boolean isStarting(Session session) {
         return session.state() instanceof SessionState.Reserved || session.state() instanceof SessionState.Starting;
-    }
-
-    private static String verdictName(IdleVerdict verdict) {
-        return switch (verdict) {
-            case IdleVerdict.Keep _ -> "keep";
-            case IdleVerdict.Warn _ -> "warn";
-            case IdleVerdict.Stop _ -> "stop";
-        };
-    }
-
-    private static Optional<Instant> stopsAt(IdleVerdict verdict) {
-        return switch (verdict) {
-            case IdleVerdict.Keep keep -> Optional.of(keep.stopsAt()).filter(it -> it.isBefore(Instant.MAX));
-            case IdleVerdict.Warn warn -> Optional.of(warn.stopsAt()).filter(it -> it.isBefore(Instant.MAX));
-            case IdleVerdict.Stop _ -> Optional.empty();
-        };
     }
 }

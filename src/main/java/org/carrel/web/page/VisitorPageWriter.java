@@ -21,19 +21,13 @@ import org.carrel.web.page.PageFacts.VisitFacts;
 ///
 /// Its text comes from the shared message bundles. The main line is `wait.stage.<state>` during a start and
 /// `visit.<state>` otherwise. The second line is `visit.<state>.more`, and the button label is `visit.<state>.button`.
-final class VisitorPageWriter {
+record VisitorPageWriter(PageWriter writer) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
     private static final String STAGE = "wait.stage.";
     private static final String VISIT = "visit.";
     private static final String GRANT = "grant";
     /// The states whose button opens a new window.
     private static final Set<String> NEW_WINDOW_STATES = Set.of("window", "cookies", "hindered", "sign-in");
-
-    private final PageWriter writer;
-
-    VisitorPageWriter(PageWriter writer) {
-        this.writer = writer;
-    }
 
     /// The content of the page.
     /// @param state selects the messages

@@ -263,7 +263,7 @@ final class VisitorPages {
 
     /// Finds a live or recently ended session that a visitor owns.
     Optional<Session> findVisitorSession(SessionId id) {
-        return lookup.views().current().session(id).filter(it -> it.owner() instanceof Visitor);
+        return lookup.findSession(id).filter(it -> it.owner() instanceof Visitor);
     }
 
     /// Returns the page to show when a request cannot be forwarded to a visitor's session.

@@ -1,6 +1,7 @@
 package org.carrel.web.rest;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
+import org.jspecify.annotations.Nullable;
 
 /// An API request that has been matched to a route and authorized.
 /// @param principal the authenticated caller; empty only for operations that need no authentication
@@ -126,6 +128,24 @@ public record ApiCall(
 
     public ApiRefusal refuse(int status, String detail) {
         return new ApiRefusal(ProblemResponses.of(head(), status, detail));
+    }
+
+    /// @param code identifies the type of problem for clients
+    ApiRefusal refuse(int status, String code, String detail) {
+        return new ApiRefusal(ProblemResponses.withCode(head(), status, code, detail));
+    }
+
+    /// Returns the lifetime that the field `expiresIn` requests. All arguments are in seconds.
+    Duration lifetime(@Nullable Long expiresIn, long defaultValue, long min, long max) {
+        long seconds = expiresIn == null ? defaultValue : expiresIn;
+        if (seconds < min || seconds > max)
+            throw refuse(400, "expiresIn: must be from " + min + " to " + max + " seconds");
+        return Duration.ofSeconds(seconds);
+    }
+
+    /// Returns the user that the path parameter `{user}` names.
+    UserId pathUser() {
+        return UserId.ofTyped(pathParameter("user")).orElseThrow(() -> refuse(404, "invalid user name"));
     }
 
     public static Answer.Whole json(int status, Object value) {

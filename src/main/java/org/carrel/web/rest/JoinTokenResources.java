@@ -45,18 +45,15 @@ public record JoinTokenResources(JoinTokens invites, Audit audit) {
                     "join tokens cannot be created over the network. Run `carrel invite`"
                             + " on a node, either as root or as the user that Carrel runs as");
         InvitationRequest request = apiCall.body(InvitationRequest.class);
-        long seconds = Optional.ofNullable(request.expiresIn()).orElse(DEFAULT_LIFETIME_SECONDS);
-        if (seconds < MIN_LIFETIME_SECONDS || seconds > MAX_LIFETIME_SECONDS)
-            throw apiCall.refuse(
-                    400,
-                    "expiresIn: must be from " + MIN_LIFETIME_SECONDS + " to " + MAX_LIFETIME_SECONDS + " seconds");
+        Duration lifetime = apiCall.lifetime(
+                request.expiresIn(), DEFAULT_LIFETIME_SECONDS, MIN_LIFETIME_SECONDS, MAX_LIFETIME_SECONDS);
         List<String> roles = Optional.ofNullable(request.roles()).orElse(ApiProtocol.ROLES).stream()
                 .distinct()
                 .sorted()
                 .toList();
         if (roles.isEmpty() || !ApiProtocol.ROLES.containsAll(roles))
             throw apiCall.refuse(400, "roles: must be one or both of " + String.join(", ", ApiProtocol.ROLES));
-        return switch (invites.invite(Duration.ofSeconds(seconds), Set.copyOf(roles))) {
+        return switch (invites.invite(lifetime, Set.copyOf(roles))) {
             case Invited.Token token -> {
                 audit.note(apiCall.auditEntry(EventType.NODE_INVITED)
                         .with("token", token.id())

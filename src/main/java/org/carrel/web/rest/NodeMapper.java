@@ -130,11 +130,11 @@ public final class NodeMapper {
                 labels,
                 apps.stream().map(AppId::value).sorted().toList(),
                 visibleMetadata(facts),
-                orNull(seen.map(OtherNode::address)),
-                orNull(phi.map(it -> Math.round(it.value() * 100) / 100.0)),
-                orNull(phi.map(OtherNode.Phi::threshold)),
-                orNull(phi.map(it -> it.silence().toMillis())),
-                orNull(seen.flatMap(OtherNode::hint).map(OtherNode.Hint::receivedAt)),
+                seen.map(OtherNode::address).orElse(null),
+                phi.map(it -> Math.round(it.value() * 100) / 100.0).orElse(null),
+                phi.map(OtherNode.Phi::threshold).orElse(null),
+                phi.map(it -> it.silence().toMillis()).orElse(null),
+                seen.flatMap(OtherNode::hint).map(OtherNode.Hint::receivedAt).orElse(null),
                 hasGpus ? (Integer) facts.committed().gpus() : null,
                 hasGpus ? (Integer) facts.capacity().total().gpus() : null,
                 warm.sessions(),
@@ -161,10 +161,6 @@ public final class NodeMapper {
                 "",
                 Metadata.NONE,
                 List.of());
-    }
-
-    private static <T> @Nullable T orNull(Optional<T> value) {
-        return value.orElse(null);
     }
 
     /// Earlier versions keep quota increases in the metadata, and other users must not see them.

@@ -94,12 +94,11 @@ final class OpenApi {
         return switch (shape) {
             case Shape.Record(var type) -> reference(type, false);
             case Shape.ListOf(var type) -> listOf(type);
-            case Shape.Text() -> Map.of("type", "string");
-            case Shape.Image(), Shape.Zip() -> Map.of();
-            case Shape.Stream() -> Map.of("type", "string");
+            case Shape.Text(), Shape.Stream() -> Map.of("type", "string");
+            case Shape.Image(), Shape.Zip(), Shape.Nothing() -> Map.of();
+
             case Shape.AnyObject() -> Map.of("type", "object");
             case Shape.ProblemDetails() -> reference(Problem.class, false);
-            case Shape.Nothing() -> Map.of();
         };
     }
 

@@ -79,13 +79,10 @@ public record OwnAccountResources(
             authenticated = reauthenticator.checkPassword(apiCall, typed, password);
         } catch (ApiRefusal refusal) {
             throw refusal.answer().status() == 401
-                    ? new ApiRefusal(
-                            ProblemResponses.withCode(apiCall.head(), 403, "wrong", "incorrect user name or password"))
+                    ? apiCall.refuse(403, "wrong", "incorrect user name or password")
                     : refusal;
         }
-        if (!authenticated.user().equals(caller))
-            throw new ApiRefusal(
-                    ProblemResponses.withCode(apiCall.head(), 403, "wrong", "you are signed in as " + caller));
+        if (!authenticated.user().equals(caller)) throw apiCall.refuse(403, "wrong", "you are signed in as " + caller);
         return ApiCall.json(
                 200,
                 confirmations

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -109,7 +108,7 @@ public record QuotaResources(
     }
 
     private Answer get(ApiCall apiCall) throws IOException, InterruptedException {
-        UserId user = user(apiCall);
+        UserId user = apiCall.pathUser();
         if (!apiCall.caller().user().equals(user) && !apiCall.caller().isAdmin())
             throw apiCall.refuse(404, "quota not found; see " + ApiProtocol.ME + " for your user name");
         QuotaMapper mapper = newMapper(Optional.of(user));
@@ -121,15 +120,12 @@ public record QuotaResources(
     }
 
     private Answer grant(ApiCall apiCall) throws IOException, InterruptedException {
-        UserId user = user(apiCall);
+        UserId user = apiCall.pathUser();
         if (!canSignIn.test(user)) throw NotFoundErrors.userNotFound(apiCall, user);
         GrantRequest request = apiCall.body(GrantRequest.class);
-        long expires = Optional.ofNullable(request.expiresIn()).orElse(DEFAULT_LIFETIME_SECONDS);
-        if (expires < MIN_LIFETIME_SECONDS || expires > MAX_LIFETIME_SECONDS)
-            throw apiCall.refuse(
-                    400,
-                    "expiresIn: must be from " + MIN_LIFETIME_SECONDS + " to " + MAX_LIFETIME_SECONDS + " seconds");
-        Grant grant = createGrant(apiCall, user, request, Instant.now().plusSeconds(expires));
+        Duration lifetime = apiCall.lifetime(
+                request.expiresIn(), DEFAULT_LIFETIME_SECONDS, MIN_LIFETIME_SECONDS, MAX_LIFETIME_SECONDS);
+        Grant grant = createGrant(apiCall, user, request, Instant.now().plus(lifetime));
         try {
             grants.add(grant);
         } catch (IllegalStateException refused) {
@@ -145,10 +141,10 @@ public record QuotaResources(
     }
 
     private Grant createGrant(ApiCall apiCall, UserId user, GrantRequest request, Instant until) {
-        byte[] id = RandomBytes.next(4);
+
         try {
             return new Grant(
-                    HexFormat.of().formatHex(id),
+                    RandomBytes.hex(4),
                     user,
                     Duration.ofSeconds(Optional.ofNullable(request.seconds()).orElse(0L)),
                     Optional.ofNullable(request.sessions()).orElse(0),
@@ -160,7 +156,7 @@ public record QuotaResources(
     }
 
     private Answer revokeGrant(ApiCall apiCall) throws IOException, InterruptedException {
-        UserId user = user(apiCall);
+        UserId user = apiCall.pathUser();
         String id = apiCall.pathParameter("id");
         Optional<Grant> grant = grants.all().stream()
                 .filter(it -> it.id().equals(id) && it.user().equals(user))
@@ -176,10 +172,5 @@ public record QuotaResources(
                 .with("grant", id)
                 .withRequest(apiCall.head()));
         return Answer.empty(204);
-    }
-
-    private static UserId user(ApiCall apiCall) {
-        String name = apiCall.pathParameter("user");
-        return UserId.ofTyped(name).orElseThrow(() -> apiCall.refuse(404, "invalid user name"));
     }
 }

@@ -36,15 +36,13 @@ public final class Reauthenticator {
                     apiCall,
                     "this request requires your user name and password; send them with HTTP Basic authentication");
         Optional<String> csrfError = csrf.rejectionReason(apiCall.request());
-        if (csrfError.isPresent())
-            throw new ApiRefusal(ProblemResponses.withCode(apiCall.head(), 403, "not-meant", csrfError.get()));
+        if (csrfError.isPresent()) throw apiCall.refuse(403, "not-meant", csrfError.get());
         if (!confirmations.isValid(apiCall.request(), confirmed.get()))
-            throw new ApiRefusal(ProblemResponses.withCode(
-                    apiCall.head(),
+            throw apiCall.refuse(
                     403,
                     "confirm",
                     "re-authentication required; confirm your password at " + ApiProtocol.CONFIRMATION
-                            + " and try again"));
+                            + " and try again");
         return apiCall.caller();
     }
 
@@ -53,16 +51,15 @@ public final class Reauthenticator {
             case Checked.Correct(var principal) -> principal;
             case Checked.ConfirmsOnly(var principal) when isSignedInAs(apiCall, principal) -> principal;
             case Checked.ConfirmsOnly _ ->
-                throw new ApiRefusal(ProblemResponses.of(
-                        apiCall.head(),
+                throw apiCall.refuse(
                         403,
                         "this password works only in a browser in which you are signed in;"
-                                + " to create a token, run `carrel token --browser`"));
+                                + " to create a token, run `carrel token --browser`");
             case Checked.Incorrect() -> throw passwordRequired(apiCall, "incorrect user name or password");
             case Checked.Throttled(var wait) ->
                 throw new ApiRefusal(ProblemResponses.retry(
                         apiCall.head(), 429, "throttled", "too many password attempts; try again later", wait));
-            case Checked.Refused(var reason) -> throw new ApiRefusal(ProblemResponses.of(apiCall.head(), 403, reason));
+            case Checked.Refused(var reason) -> throw apiCall.refuse(403, reason);
         };
     }
 

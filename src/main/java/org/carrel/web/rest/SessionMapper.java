@@ -19,6 +19,7 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -32,33 +33,17 @@ import org.carrel.web.api.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Converts sessions into their REST representation.
-public final class SessionMapper {
-    private final Supplier<Addresses> addresses;
-    private final Function<KindId, ProxyRules> rules;
-    private final PortalAddress defaultPortalAddress;
-    private final AppCatalog catalog;
-    private final Accounts accounts;
-    private final PageErrors pageErrors;
-
+/// @param defaultPortalAddress the portal address to use for requests that arrive on the node's local socket
+public record SessionMapper(
+        Supplier<Addresses> addresses,
+        Function<KindId, ProxyRules> rules,
+        PortalAddress defaultPortalAddress,
+        AppCatalog catalog,
+        Accounts accounts,
+        PageErrors pageErrors) {
     /// The user to whom sessions are shown.
     /// @param portal the address at which this user reaches the portal
     record Viewer(Principal principal, PortalAddress portal) {}
-
-    /// @param defaultPortalAddress the portal address to use for requests that arrive on the node's local socket
-    public SessionMapper(
-            Supplier<Addresses> addresses,
-            Function<KindId, ProxyRules> rules,
-            PortalAddress defaultPortalAddress,
-            AppCatalog catalog,
-            Accounts accounts,
-            PageErrors pageErrors) {
-        this.accounts = accounts;
-        this.pageErrors = pageErrors;
-        this.catalog = catalog;
-        this.addresses = addresses;
-        this.rules = rules;
-        this.defaultPortalAddress = defaultPortalAddress;
-    }
 
     /// Returns the address at which the caller reaches the portal.
     public PortalAddress portalOf(Request request) {
@@ -118,10 +103,6 @@ public final class SessionMapper {
                                 error.last(), mayReadLog(session, viewer) ? error.message() : null))));
     }
 
-    public PageErrors pageErrors() {
-        return pageErrors;
-    }
-
     /// Returns whether the session or one of its pages ended with an error.
     boolean hasFailed(Session session) {
         return endOf(session).filter(End::isFault).isPresent()
@@ -168,11 +149,11 @@ public final class SessionMapper {
         };
     }
 
-    private static Optional<String> reason(Session session, Optional<IdleVerdict> verdict) {
+    public static Optional<String> reason(Session session, Optional<IdleVerdict> verdict) {
         return endOf(session).map(End::sentence).or(() -> verdict.map(IdleVerdict::reason));
     }
 
-    private static String verdictName(IdleVerdict verdict) {
+    public static String verdictName(IdleVerdict verdict) {
         return switch (verdict) {
             case IdleVerdict.Keep _ -> "keep";
             case IdleVerdict.Warn _ -> "warn";
@@ -180,7 +161,7 @@ public final class SessionMapper {
         };
     }
 
-    private static Optional<Instant> stopsAt(IdleVerdict verdict) {
+    public static Optional<Instant> stopsAt(IdleVerdict verdict) {
         return switch (verdict) {
             case IdleVerdict.Keep keep -> Optional.of(keep.stopsAt()).filter(it -> it.isBefore(Instant.MAX));
             case IdleVerdict.Warn warn -> Optional.of(warn.stopsAt()).filter(it -> it.isBefore(Instant.MAX));
@@ -189,21 +170,14 @@ public final class SessionMapper {
     }
 
     private Optional<List<String>> lastLines(End end, Session session, Viewer viewer) {
-        return Optional.of(lastLines(end)).filter(lines -> !lines.isEmpty() && mayReadLog(session, viewer));
+        return Optional.of(EndParts.of(end).lastLines())
+                .filter(lines -> !lines.isEmpty() && mayReadLog(session, viewer));
     }
 
     private boolean mayReadLog(Session session, Viewer viewer) {
         return catalog.logReaders(session)
                 .map(it -> it.include(viewer.principal()))
                 .orElse(true);
-    }
-
-    private static List<String> lastLines(End end) {
-        return switch (end) {
-            case End.Exited exited -> exited.lastLines();
-            case End.Failed failed -> failed.lastLines();
-            case End.Stopped _, End.Idle _, End.Lost _ -> List.of();
-        };
     }
 
     private static <T> @Nullable T orNull(Optional<T> value) {

@@ -273,19 +273,17 @@ public record SessionResources(
                         () -> apiCall.refuse(400, "app: an app ID is required, for example {\"app\":\"faithful\"}"));
         String name = Optional.ofNullable(wantedName).orElse(SessionKey.DEFAULT_NAME);
         if (appCatalog.machine(app, apiCall.caller()).isPresent())
-            throw new ApiRefusal(ProblemResponses.withCode(
-                    apiCall.head(),
+            throw apiCall.refuse(
                     409,
                     MachineApp.KIND,
                     "this app gives each user a cloud machine instead of a session; open "
                             + apiCall.head().scheme() + "://" + apiCall.head().authority() + "/app/" + app
-                            + " in a browser"));
+                            + " in a browser");
         AppCatalog.Entry entry = AppResources.entryFor(apiCall.caller(), app, appCatalog)
-                .orElseThrow(() -> new ApiRefusal(ProblemResponses.withCode(
-                        apiCall.head(),
+                .orElseThrow(() -> apiCall.refuse(
                         404,
                         "no-such-app",
-                        "app not found; see " + ApiProtocol.APPS + " for the apps that you can start")));
+                        "app not found; see " + ApiProtocol.APPS + " for the apps that you can start"));
         try {
             return new SessionKey(apiCall.caller().user(), entry.app().id(), name);
         } catch (IllegalArgumentException wrong) {

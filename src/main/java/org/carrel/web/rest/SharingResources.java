@@ -25,6 +25,7 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
     private static final String PARTICIPANT = SHARING + "/participants/{user}";
     private static final String REQUESTS = SHARING + "/requests";
     private static final String NOT_FOUND = "the session does not exist or belongs to another user";
+    private static final String UPDATED = "the response contains the updated sharing state of the session";
     private static final String REFUSED = "the request was refused; the 'detail' field says why";
 
     public List<Route> routes() {
@@ -66,10 +67,7 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
                                 "endShareLink",
                                 "Revoke a share link; participants who already joined keep their access")
                         .requires(AccessRule.USE)
-                        .answers(
-                                200,
-                                SharingInfo.class,
-                                "the response contains the updated sharing state of the session")
+                        .answers(200, SharingInfo.class, UPDATED)
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
                         .handledBy(
@@ -79,13 +77,10 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
                                 "endStay",
                                 "Remove a participant from a session; the participant cannot rejoin with the same link")
                         .requires(AccessRule.USE)
-                        .answers(
-                                200,
-                                SharingInfo.class,
-                                "the response contains the updated sharing state of the session")
+                        .answers(200, SharingInfo.class, UPDATED)
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
-                        .handledBy(apiCall -> change(apiCall, new SharingChange.Dismiss(user(apiCall)))),
+                        .handledBy(apiCall -> change(apiCall, new SharingChange.Dismiss(apiCall.pathUser()))),
                 Route.post(REQUESTS, "askToJoin", "Ask a session's owner for permission to join the session")
                         .requires(AccessRule.ADMIN)
                         .requestBody(JoinRequestInfo.class)
@@ -103,16 +98,13 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
                                 "Accept or decline an administrator's request to join your session")
                         .requires(AccessRule.USE)
                         .requestBody(JoinAnswer.class)
-                        .answers(
-                                200,
-                                SharingInfo.class,
-                                "the response contains the updated sharing state of the session")
+                        .answers(200, SharingInfo.class, UPDATED)
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
                         .handledBy(apiCall -> change(
                                 apiCall,
                                 new SharingChange.Answer(
-                                        user(apiCall),
+                                        apiCall.pathUser(),
                                         apiCall.body(JoinAnswer.class).yes()))));
     }
 
@@ -149,7 +141,7 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
     }
 
     private static ApiRefusal refused(ApiCall apiCall, String reason) {
-        return new ApiRefusal(ProblemResponses.withCode(apiCall.head(), 409, "not-shared", reason));
+        return apiCall.refuse(409, "not-shared", reason);
     }
 
     private Session session(ApiCall apiCall) {
@@ -161,10 +153,5 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
         throw apiCall.refuse(
                 403,
                 "the node's local socket does not tell Carrel which" + " user you are; send a token with this request");
-    }
-
-    private static UserId user(ApiCall apiCall) {
-        String name = apiCall.pathParameter("user");
-        return UserId.ofTyped(name).orElseThrow(() -> apiCall.refuse(404, "invalid user name"));
     }
 }

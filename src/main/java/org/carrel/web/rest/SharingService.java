@@ -24,15 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Changes who may use a session in addition to its owner, and records each change in the audit log. Both the REST API
 /// and the pages use this service.
-public final class SharingService {
-    private final Sessions sessions;
-    private final Audit audit;
-
-    public SharingService(Sessions sessions, Audit audit) {
-        this.sessions = sessions;
-        this.audit = audit;
-    }
-
+public record SharingService(Sessions sessions, Audit audit) {
     public sealed interface OfferResult {
         record Link(ShareLinkInfo info) implements OfferResult {}
 

@@ -75,8 +75,9 @@ public final class TicketResources {
 
     private Answer follow(ApiCall apiCall) {
         Ticket ticket = ticket(apiCall);
-        SessionRequest start = new SessionRequest(
-                ticket.key(), ticket.id(), requestedNode(apiCall), selection(ticket.key(), apiCall), false, true);
+        Optional<NodeName> node = apiCall.value("on", NodeName::new);
+        SessionRequest start =
+                new SessionRequest(ticket.key(), ticket.id(), node, selection(ticket.key(), apiCall), false, true);
         return eventStreams.open(apiCall, _ -> {
             streamCounts.merge(ticket, 1, Integer::sum);
             return new QueueFeed(
@@ -89,10 +90,6 @@ public final class TicketResources {
                     },
                     () -> onDisconnect(ticket));
         });
-    }
-
-    private static Optional<NodeName> requestedNode(ApiCall apiCall) {
-        return apiCall.value("on", NodeName::new);
     }
 
     private Selection selection(SessionKey key, ApiCall apiCall) {

@@ -96,13 +96,10 @@ public record TokenResources(TokenService tokens, Publishers publishers, CsrfChe
     private Answer create(ApiCall apiCall) throws IOException {
         Principal caller = apiCall.caller();
         TokenRequest request = apiCall.body(TokenRequest.class);
-        long seconds = Optional.ofNullable(request.expiresIn()).orElse(DEFAULT_LIFETIME_SECONDS);
-        if (seconds < MIN_LIFETIME_SECONDS || seconds > MAX_LIFETIME_SECONDS)
-            throw apiCall.refuse(
-                    400,
-                    "expiresIn: must be from " + MIN_LIFETIME_SECONDS + " to " + MAX_LIFETIME_SECONDS + " seconds");
+        Duration lifetime = apiCall.lifetime(
+                request.expiresIn(), DEFAULT_LIFETIME_SECONDS, MIN_LIFETIME_SECONDS, MAX_LIFETIME_SECONDS);
         Set<Scope> scopes = scopes(Optional.ofNullable(request.scopes()).orElse(List.of("use")), caller, apiCall);
-        Duration lifetime = Duration.ofSeconds(seconds);
+
         @Nullable String digest = request.digest();
         TokenAnswer created = digest == null
                 ? tokens.create(caller.person(), scopes, lifetime)
