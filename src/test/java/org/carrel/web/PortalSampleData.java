@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.carrel.base.json.Json;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.fronts.web.ConnectionInfo;
+import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.homes.web.HomeInfo;
 import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.feature.pools.web.SlotInfo;
@@ -573,8 +576,9 @@ final class PortalSampleData {
         return HomeInfo.at("ada", "n3")
                 .with(
                         Optional.of(now.minusSeconds(180)),
-                        List.of(new HomeReplicaInfo("n2", now.minusSeconds(300), null)))
-                .returned("n1", "from n1 2026-01-02 08.30");
+                        List.of(new HomeReplicaInfo("n2", now.minusSeconds(300), null)),
+                        Optional.of(new ReplicaService.Returned(
+                                new UserId("ada"), new NodeName("n1"), now, "from n1 2026-01-02 08.30")));
     }
 
     Map<String, Object> notFound() {

@@ -35,6 +35,7 @@ import org.carrel.feature.homes.cli.HomeCommand;
 import org.carrel.feature.homes.legacy.LegacyHomes;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.homes.service.ClusterReplicas;
+import org.carrel.feature.homes.service.DiskReserve;
 import org.carrel.feature.homes.service.HomeCalls;
 import org.carrel.feature.homes.service.HomeReconciler;
 import org.carrel.feature.homes.service.HomeRecord;
@@ -146,8 +147,10 @@ public final class HomesFeature implements Feature, StoredHomes {
         NodeId id = cluster.trust().orElseThrow().node();
         StoredCopies copies = node.apps.processLauncher.copies();
         ReplicaFiles files = node.apps.processLauncher.replicas();
+        Path directory = StateDirectory.HOME.in(node.settings);
+        DiskReserve reserve = DiskReserve.of(directory, limits.freePercent());
         LocalReplicaService replicas = node.closer.add(new LocalReplicaService(
-                homes, id, copies, files, StateDirectory.HOME.in(node.settings), limits, cluster.views, node.time));
+                homes, id, copies, files, directory, limits, reserve, cluster.views, node.time));
         Replicator replicator = node.closer.add(
                 new Replicator(homes, replicas, copies, files, id, limits, cluster.views, cluster.nodes, node.time));
         HomeReconciler caretaker = openCaretaker(node, cluster.views, Optional.of(homes), Optional.of(replicator));
@@ -161,19 +164,14 @@ public final class HomesFeature implements Feature, StoredHomes {
 
     private static HomeReconciler openCaretaker(
             NodeContext node, Views views, Optional<LocalHomes> homes, Optional<Replicator> replicator) {
-        HomeReconciler caretaker = node.closer.add(new HomeReconciler(
-                new HomeReconciler.Parts(
-                        node.settings.node().name(),
-                        homes,
-                        replicator,
-                        node.users.registry,
-                        node.apps.processLauncher.copies(),
-                        views,
-                        node.time),
-                replicator
-                        .flatMap(_ -> node.settings.of(ReplicaSettings.SECTION))
-                        .map(Replicator::interval)
-                        .orElse(CARETAKER_INTERVAL)));
+        StoredCopies copies = node.apps.processLauncher.copies();
+        HomeReconciler.Parts parts = new HomeReconciler.Parts(
+                node.settings.node().name(), homes, replicator, node.users.registry, copies, views, node.time);
+        Duration interval = replicator
+                .flatMap(_ -> node.settings.of(ReplicaSettings.SECTION))
+                .map(Replicator::interval)
+                .orElse(CARETAKER_INTERVAL);
+        HomeReconciler caretaker = node.closer.add(new HomeReconciler(parts, interval));
         node.extensions.provide(AlertSource.class, caretaker);
         return caretaker;
     }
@@ -181,15 +179,9 @@ public final class HomesFeature implements Feature, StoredHomes {
     private static void addRoutes(NodeContext node, RunningNode running, Optional<HomeService> service) {
         Views views = running.cluster().views;
         Nodes nodes = running.cluster().nodes;
-        running.web()
-                .addRoutes(new HomeResources(
-                                service,
-                                new ClusterReplicas(views, nodes),
-                                nodes,
-                                views,
-                                node.users::canSignIn,
-                                node.audit)
-                        .routes());
+        ClusterReplicas replicas = new ClusterReplicas(views, nodes);
+        HomeResources resources = new HomeResources(service, replicas, nodes, views, node.users::canSignIn, node.audit);
+        running.web().addRoutes(resources.routes());
     }
 
     @Override

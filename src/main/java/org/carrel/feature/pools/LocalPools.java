@@ -113,10 +113,7 @@ public final class LocalPools implements Pools, AutoCloseable {
     private static byte[] ownSeed(Path directory) throws IOException {
         Files.createDirectories(directory);
         Path file = directory.resolve(KEY_FILE);
-        if (Files.notExists(file)) {
-            byte[] seed = RandomBytes.next(OrderKey.SEED_BYTES);
-            AtomicFile.replace(file, seed);
-        }
+        if (Files.notExists(file)) AtomicFile.replace(file, RandomBytes.next(OrderKey.SEED_BYTES));
         byte[] seed = Files.readAllBytes(file);
         if (seed.length != OrderKey.SEED_BYTES)
             throw new IOException(

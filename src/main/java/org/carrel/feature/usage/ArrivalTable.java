@@ -5,7 +5,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.carrel.domain.app.AppId;
@@ -48,23 +47,18 @@ record ArrivalTable(Connection connection) {
     }
 
     private List<PoolArrival> select(String where, long first, long second) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("select " + COLUMNS + " from arrival where " + where)) {
-            select.setLong(1, first);
-            select.setLong(2, second);
-            List<PoolArrival> arrivals = new ArrayList<>();
-            try (ResultSet row = select.executeQuery()) {
-                while (row.next())
-                    arrivals.add(new PoolArrival(
-                            new AppId(row.getString("pool")),
-                            new UserId(row.getString("owner")),
-                            PeriodTable.decodeGroups(row.getString("member_of")),
-                            row.getString("type"),
-                            Instant.ofEpochMilli(row.getLong("began")),
-                            Instant.ofEpochMilli(row.getLong("ended")),
-                            row.getInt("given") != 0));
-            }
-            return arrivals;
-        }
+        String sql = "select " + COLUMNS + " from arrival where " + where;
+        return Sql.list(connection, sql, ArrivalTable::toArrival, first, second);
+    }
+
+    private static PoolArrival toArrival(ResultSet row) throws SQLException {
+        return new PoolArrival(
+                new AppId(row.getString("pool")),
+                new UserId(row.getString("owner")),
+                PeriodTable.decodeGroups(row.getString("member_of")),
+                row.getString("type"),
+                Instant.ofEpochMilli(row.getLong("began")),
+                Instant.ofEpochMilli(row.getLong("ended")),
+                row.getInt("given") != 0);
     }
 }

@@ -3,8 +3,6 @@ package org.carrel.feature.usage;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,11 +85,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
-        try {
-            if (thread.isPresent()) thread.get().join(CLOSE_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.ifPresent(running -> Threads.join(running, CLOSE_TIMEOUT));
     }
 
     private void run() throws InterruptedException {
@@ -192,20 +186,12 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     }
 
     private static long checkpoint(Connection connection, String name) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("select version from mark where name = ?")) {
-            select.setString(1, name);
-            try (ResultSet row = select.executeQuery()) {
-                return row.next() ? row.getLong(1) : 0;
-            }
-        }
+        return Sql.number(connection, "select version from mark where name = ?", name);
     }
 
     private static void checkpoint(Connection connection, String name, long version) throws SQLException {
-        try (PreparedStatement write = connection.prepareStatement("insert into mark (name, version) values (?, ?)"
-                + " on conflict (name) do update set version = excluded.version")) {
-            write.setString(1, name);
-            write.setLong(2, version);
-            write.executeUpdate();
-        }
+        String sql = "insert into mark (name, version) values (?, ?)"
+                + " on conflict (name) do update set version = excluded.version";
+        Sql.update(connection, sql, name, version);
     }
 }

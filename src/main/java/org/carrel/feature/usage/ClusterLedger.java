@@ -15,16 +15,8 @@ import org.carrel.feature.usage.model.UsageAggregator;
 
 /// Combines the ledgers of all nodes by querying them concurrently. Unreachable nodes are skipped, and the report lists
 /// them together with the nodes that timed out.
-public final class ClusterLedger implements UsageReports {
+public record ClusterLedger(Views views, Nodes nodes) implements UsageReports {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(15);
-
-    private final Views views;
-    private final Nodes nodes;
-
-    public ClusterLedger(Views views, Nodes nodes) {
-        this.views = views;
-        this.nodes = nodes;
-    }
 
     @Override
     public Report report(UsageQuery usageQuery) throws InterruptedException {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -120,7 +119,8 @@ public final class LedgerCommand extends ApiCommand {
         List<List<String>> rows = new ArrayList<>();
         ZoneId zone = ZoneId.of(usage.zone());
         for (Line line : usage.items()) rows.add(row(line, zone, hasSteps, hasMoney));
-        println(day(usage.from(), zone) + " to " + day(usage.until().minusMillis(1), zone));
+        DateTimeFormatter day = DAY.withZone(zone);
+        println(day.format(usage.from()) + " to " + day.format(usage.until().minusMillis(1)));
         if (rows.isEmpty()) println(emptyMessage);
         else Formatting.table(titles, rows, false).forEach(environment().out()::println);
     }
@@ -147,10 +147,6 @@ public final class LedgerCommand extends ApiCommand {
         return seconds < 3600
                 ? String.format(Locale.ROOT, "%.1f min", seconds / 60)
                 : String.format(Locale.ROOT, "%.1f h", seconds / 3600);
-    }
-
-    private static String day(Instant time, ZoneId zone) {
-        return DAY.format(time.atZone(zone));
     }
 
     private static void printCsv(UsageInfo usage, PrintStream out) {

@@ -1,8 +1,6 @@
 package org.carrel.feature.usage;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -17,14 +15,14 @@ final class LedgerRowVersions {
     static long newest(Connection connection) throws SQLException {
         long newest = 0;
         for (String table : TABLES)
-            newest = Math.max(newest, queryLong(connection, "select max(version) from " + table));
+            newest = Math.max(newest, Sql.number(connection, "select max(version) from " + table));
         return newest;
     }
 
     static long countAfter(Connection connection, long version) throws SQLException {
         long rows = 0;
         for (String table : TABLES)
-            rows += queryLong(connection, "select count(*) from " + table + " where version > " + version);
+            rows += Sql.number(connection, "select count(*) from " + table + " where version > " + version);
         return rows;
     }
 
@@ -33,20 +31,10 @@ final class LedgerRowVersions {
     /// @return the number of deleted rows
     static int deleteExpired(Connection connection, Instant endedBefore, long version) throws SQLException {
         int rows = 0;
-        for (String table : TABLES)
-            try (PreparedStatement delete =
-                    connection.prepareStatement("delete from " + table + " where ended < ? and version <= ?")) {
-                delete.setLong(1, endedBefore.toEpochMilli());
-                delete.setLong(2, version);
-                rows += delete.executeUpdate();
-            }
-        return rows;
-    }
-
-    private static long queryLong(Connection connection, String sql) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement(sql);
-                ResultSet row = select.executeQuery()) {
-            return row.next() ? row.getLong(1) : 0;
+        for (String table : TABLES) {
+            String sql = "delete from " + table + " where ended < ? and version <= ?";
+            rows += Sql.update(connection, sql, endedBefore.toEpochMilli(), version);
         }
+        return rows;
     }
 }

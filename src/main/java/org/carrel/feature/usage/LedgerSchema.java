@@ -1,7 +1,6 @@
 package org.carrel.feature.usage;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -72,7 +71,7 @@ final class LedgerSchema {
     static void upgrade(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("create table if not exists ledger_schema (version integer not null)");
-            int present = version(statement);
+            int present = (int) Sql.number(connection, "select max(version) from ledger_schema");
             if (present > latestVersion())
                 throw new SQLException(
                         "the ledger was created by a newer version of Carrel (the ledger has schema version " + present
@@ -83,12 +82,6 @@ final class LedgerSchema {
                 for (String sql : step) statement.execute(sql);
             statement.execute("delete from ledger_schema");
             statement.execute("insert into ledger_schema (version) values (" + latestVersion() + ")");
-        }
-    }
-
-    private static int version(Statement statement) throws SQLException {
-        try (ResultSet row = statement.executeQuery("select max(version) from ledger_schema")) {
-            return row.next() ? row.getInt(1) : 0;
         }
     }
 }

@@ -95,14 +95,8 @@ public final class MachineLedger implements MachineRuns {
     public void recordWait(String pool, UserId user, Instant since, Instant end, boolean given, String type) {
         Instant from = since.truncatedTo(ChronoUnit.MILLIS);
         Instant until = end.truncatedTo(ChronoUnit.MILLIS);
-        ledger.add(new PoolArrival(
-                new AppId(pool),
-                user,
-                groups.apply(user),
-                type,
-                from,
-                until.isAfter(from) ? until : from, // The clock may have been set back.
-                given));
+        if (until.isBefore(from)) until = from; // The clock may have been set back.
+        ledger.add(new PoolArrival(new AppId(pool), user, groups.apply(user), type, from, until, given));
     }
 
     @Override

@@ -5,7 +5,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -65,18 +64,11 @@ record PeriodTable(Connection connection) {
 
     /// Returns a session's stored accounting state.
     Optional<SessionPeriods.AccountingState> accountingState(String subject) throws SQLException {
-        try (PreparedStatement sum =
-                        connection.prepareStatement("select sum(cpu_millis) from spell where subject = ?");
-                PreparedStatement last = connection.prepareStatement(
-                        "select " + COLUMNS + " from spell where subject = ? order by began desc limit 1")) {
-            sum.setString(1, subject);
-            last.setString(1, subject);
-            try (ResultSet cpu = sum.executeQuery();
-                    ResultSet row = last.executeQuery()) {
-                if (!row.next() || !cpu.next()) return Optional.empty();
-                return Optional.of(SessionPeriods.AccountingState.resume(toPeriod(row), cpu.getLong(1)));
-            }
-        }
+        long cpuMillis = Sql.number(connection, "select sum(cpu_millis) from spell where subject = ?", subject);
+        String newest = "select " + COLUMNS + " from spell where subject = ? order by began desc limit 1";
+        return Sql.list(connection, newest, PeriodTable::toPeriod, subject).stream()
+                .findFirst()
+                .map(period -> SessionPeriods.AccountingState.resume(period, cpuMillis));
     }
 
     /// Reads all periods that overlap the query's time range, and possibly some others.
@@ -102,16 +94,8 @@ record PeriodTable(Connection connection) {
 
     /// Returns the rows whose version is greater than `after` and at most `until`.
     List<UsagePeriod> changed(long after, long until) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("select " + COLUMNS + " from spell where version > ? and version <= ?")) {
-            select.setLong(1, after);
-            select.setLong(2, until);
-            List<UsagePeriod> periods = new ArrayList<>();
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) periods.add(toPeriod(rows));
-            }
-            return periods;
-        }
+        String sql = "select " + COLUMNS + " from spell where version > ? and version <= ?";
+        return Sql.list(connection, sql, PeriodTable::toPeriod, after, until);
     }
 
     static String encodeGroups(Set<String> groups) {

@@ -5,7 +5,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -48,25 +47,17 @@ record RunTable(Connection connection) {
     }
 
     private List<FinishedRun> select(String where, long first, long second) throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement("select token, began, ended, type, hour_cost from run where " + where)) {
-            select.setLong(1, first);
-            select.setLong(2, second);
-            List<FinishedRun> runs = new ArrayList<>();
-            try (ResultSet row = select.executeQuery()) {
-                while (row.next()) {
-                    Optional<SlotToken> token = SlotToken.parse(row.getString("token"));
-                    if (token.isPresent()) runs.add(toRun(row, token.get()));
-                }
-            }
-            return runs;
-        }
+        String sql = "select token, began, ended, type, hour_cost from run where " + where;
+        return Sql.list(connection, sql, RunTable::toRun, first, second).stream()
+                .flatMap(Optional::stream)
+                .toList();
     }
 
-    private static FinishedRun toRun(ResultSet row, SlotToken token) throws SQLException {
-        return new FinishedRun(
-                new MachineRun(
-                        token, Instant.ofEpochMilli(row.getLong("began")), Instant.ofEpochMilli(row.getLong("ended"))),
-                new Model(row.getString("type"), row.getLong("hour_cost")));
+    private static Optional<FinishedRun> toRun(ResultSet row) throws SQLException {
+        Optional<SlotToken> token = SlotToken.parse(row.getString("token"));
+        if (token.isEmpty()) return Optional.empty();
+        MachineRun run = new MachineRun(
+                token.get(), Instant.ofEpochMilli(row.getLong("began")), Instant.ofEpochMilli(row.getLong("ended")));
+        return Optional.of(new FinishedRun(run, new Model(row.getString("type"), row.getLong("hour_cost"))));
     }
 }

@@ -80,7 +80,7 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
         SessionLedger ledger = new SessionLedger(localLedger, use, periods, opened, time);
         Feed<View> feed = views.follow();
         // Use a platform thread, because the native database library would pin a virtual thread's carrier.
-        Thread thread = Thread.ofPlatform().daemon().name("session-ledger").start(() -> ledger.follow(feed));
+        Thread thread = Threads.startDaemon("session-ledger", () -> ledger.follow(feed));
         ledger.following = Optional.of(new Following(feed, thread));
         return ledger;
     }
@@ -114,15 +114,13 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
         Threads.join(following.get().thread(), CLOSE_TIMEOUT);
     }
 
-    private void follow(Feed<View> views) {
+    private void follow(Feed<View> views) throws InterruptedException {
         try {
             View last = View.EMPTY;
             while (!views.ended()) {
                 last = views.next(POLL_INTERVAL).orElse(last);
                 update(last);
             }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
         } finally {
             localLedger.put(currentPeriods);
             localLedger.flush();

@@ -3,16 +3,19 @@ package org.carrel.feature.usage;
 import static org.carrel.cluster.rpc.NodeCall.ANY;
 import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
 
-import java.io.IOException;
 import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.NodeServer;
-import org.carrel.cluster.trust.Peer;
 
 /// The calls between nodes that read a usage ledger.
 public final class UsageCalls {
     public static final NodeCall<UsageMessages.Request, UsageMessages.Lines> USAGE = new NodeCall<>(
-            "/v1/usage", GATEWAYS, ANY, UsageMessages.Request.class, UsageMessages.Lines.class, UsageCalls::usage);
+            "/v1/usage",
+            GATEWAYS,
+            ANY,
+            UsageMessages.Request.class,
+            UsageMessages.Lines.class,
+            (server, _, request) ->
+                    new UsageMessages.Lines(server.api(NodeLedger.class).tally(request.query())));
 
     public static final NodeCall<UsageMessages.MachineFactsRequest, UsageMessages.MachineFactsResponse>
             RENTED_MACHINES = new NodeCall<>(
@@ -21,24 +24,13 @@ public final class UsageCalls {
                     ANY,
                     UsageMessages.MachineFactsRequest.class,
                     UsageMessages.MachineFactsResponse.class,
-                    UsageCalls::rentedMachines);
+                    (server, _, request) -> UsageMessages.MachineFactsResponse.of(
+                            server.api(NodeLedger.class).machines(request.from(), request.until(), request.told())));
 
     private UsageCalls() {}
 
     public static void addTo(NodeProtocol protocol) {
         protocol.add(USAGE, RENTED_MACHINES);
         protocol.addClient(NodeLedger.class, "usage ledger", RemoteLedger::new);
-    }
-
-    private static UsageMessages.Lines usage(NodeServer server, Peer peer, UsageMessages.Request request)
-            throws IOException, InterruptedException {
-        return new UsageMessages.Lines(server.api(NodeLedger.class).tally(request.query()));
-    }
-
-    private static UsageMessages.MachineFactsResponse rentedMachines(
-            NodeServer server, Peer peer, UsageMessages.MachineFactsRequest request)
-            throws IOException, InterruptedException {
-        return UsageMessages.MachineFactsResponse.of(
-                server.api(NodeLedger.class).machines(request.from(), request.until(), request.told()));
     }
 }

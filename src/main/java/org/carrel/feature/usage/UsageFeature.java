@@ -73,7 +73,7 @@ public final class UsageFeature implements Feature, StoredLedger {
                 extensions.provide(UsageLedger.class, ledger);
                 extensions.provide(NodeLedger.class, ledger.sessionLedger());
                 extensions.provide(LedgerSnapshots.class, ledger::copy);
-                extensions.provide(AlertSource.class, ledger.alerts());
+                extensions.provide(AlertSource.class, ledger);
             }
 
             @Override
@@ -86,9 +86,7 @@ public final class UsageFeature implements Feature, StoredLedger {
                 extensions.provide(MachineRuns.class, ledger.machineRuns(all));
                 extensions.provide(QuotaUsage.class, reports::timeByUser);
                 running.web().addPages(pages(running.web().responses));
-                running.web()
-                        .addRoutes(new UsageResources(new UsageService(reports, node.time, ZoneId.systemDefault()))
-                                .routes());
+                running.web().addRoutes(new UsageResources(reports, node.time, ZoneId.systemDefault()).routes());
             }
         };
     }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sets up usage accounting. Usage is recorded in this node's ledger, and reports come from either the ledgers of all
 /// nodes or a central database.
-public final class UsageLedger implements AutoCloseable {
+public final class UsageLedger implements AlertSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(UsageLedger.class);
 
     private final NodeName node;
@@ -76,7 +77,7 @@ public final class UsageLedger implements AutoCloseable {
                 "carrel.ledger.faults",
                 "1 if writing to the usage ledger or its database is failing, otherwise 0",
                 Map.of(),
-                () -> alerts().activeAlerts().isEmpty() ? 0 : 1);
+                () -> activeAlerts().isEmpty() ? 0 : 1);
     }
 
     /// Moves aside a ledger that was copied from another node along with the disk.
@@ -96,12 +97,9 @@ public final class UsageLedger implements AutoCloseable {
     }
 
     private static LedgerStore server(LedgerSettings.Database database) throws IOException {
-        return LedgerStore.server(
-                database.url(),
-                database.user().orElse(""),
-                database.passwordFile().isPresent()
-                        ? password(database.passwordFile().get())
-                        : "");
+        Optional<Path> file = database.passwordFile();
+        String password = file.isPresent() ? password(file.get()) : "";
+        return LedgerStore.server(database.url(), database.user().orElse(""), password);
     }
 
     private static final int MAX_PASSWORD_BYTES = 4096;
@@ -147,8 +145,9 @@ public final class UsageLedger implements AutoCloseable {
         return new MachineLedger(node, localLedger, all, userDirectory::groupsOf);
     }
 
-    public AlertSource alerts() {
-        return () -> Stream.concat(localLedger.problem().stream(), central.flatMap(CentralLedger::problem).stream())
+    @Override
+    public List<Alert> activeAlerts() {
+        return Stream.concat(localLedger.problem().stream(), central.flatMap(CentralLedger::problem).stream())
                 .map(what -> new Alert(
                         "ledger",
                         what,

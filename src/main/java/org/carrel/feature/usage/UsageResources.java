@@ -2,7 +2,9 @@ package org.carrel.feature.usage;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageQuery.GroupBy;
+import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.api.UsageReports.Report;
 import org.carrel.feature.usage.api.UsageSums;
 import org.carrel.feature.usage.model.ReportInterval;
@@ -27,7 +30,8 @@ import org.carrel.web.rest.Route.Parameter.Type;
 
 /// Provides the REST endpoint for usage reports. Administrators see the usage of all users, and other users see only
 /// their own.
-public record UsageResources(UsageService usageService) {
+/// @param zone the time zone that determines day boundaries
+public record UsageResources(UsageReports reports, InstantSource time, ZoneId zone) {
     /// Returns reports from the usage ledger.
     public static final String USAGE = ApiProtocol.ROOT + "/usage";
 
@@ -67,11 +71,11 @@ public record UsageResources(UsageService usageService) {
         GroupBy by = enumParameter(apiCall, "by", GroupBy.values(), GroupBy::word, GroupBy.USER);
         ReportInterval step =
                 enumParameter(apiCall, "step", ReportInterval.values(), ReportInterval::word, ReportInterval.NONE);
-        LocalDate today = LocalDate.ofInstant(usageService.time().instant(), usageService.zone());
+        LocalDate today = LocalDate.ofInstant(time.instant(), zone);
         LocalDate last = apiCall.day("to").orElse(today);
         LocalDate first = apiCall.day("from").orElse(last.withDayOfMonth(1));
         if (last.isBefore(first)) throw apiCall.refuse(400, "to: must not be earlier than the `from` date, " + first);
-        List<Instant> edges = step.edges(first, last, usageService.zone());
+        List<Instant> edges = step.edges(first, last, zone);
         if (edges.size() > UsageQuery.MAX_EDGES)
             throw apiCall.refuse(
                     400,
@@ -82,7 +86,7 @@ public record UsageResources(UsageService usageService) {
             throw apiCall.refuse(403, "machines: only administrators can view the usage of cloud machines");
         UsageQuery usageQuery = new UsageQuery(by, edges, machines, user(apiCall), apiCall.value("app", AppId::new));
         try {
-            return ApiCall.json(200, info(usageQuery, usageService.reports().report(usageQuery)));
+            return ApiCall.json(200, info(usageQuery, reports.report(usageQuery)));
         } catch (IOException unavailable) {
             throw apiCall.refuse(
                     503,
@@ -116,7 +120,7 @@ public record UsageResources(UsageService usageService) {
         return new UsageInfo(
                 usageQuery.from(),
                 usageQuery.until(),
-                ApiProtocol.zoneId(usageService.zone()),
+                ApiProtocol.zoneId(zone),
                 usageQuery.by().word(),
                 report.lines().stream().map(line -> line(usageQuery, line)).toList(),
                 report.unreachable().stream().map(NodeName::value).sorted().toList());

@@ -25,28 +25,15 @@ import org.slf4j.LoggerFactory;
 /// Computes a user's usage in the current week for quota checks. It queries the nodes, which have the latest data, and
 /// the central database if there is one, which also covers removed nodes. Neither source overstates usage, so the
 /// larger total is used for each app.
-public final class WeeklyUsage implements UsedTime {
+public record WeeklyUsage(
+        ClusterLedger nodes, Optional<CentralLedger> central, InstantSource time, ZoneId zone, Duration timeout)
+        implements UsedTime {
     private static final Logger log = LoggerFactory.getLogger(WeeklyUsage.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-    private final ClusterLedger nodes;
-    private final Optional<CentralLedger> central;
-    private final InstantSource time;
-    private final ZoneId zone;
-    private final Duration timeout;
 
     /// @param zone the time zone that determines when a week starts
     public WeeklyUsage(ClusterLedger nodes, Optional<CentralLedger> central, InstantSource time, ZoneId zone) {
         this(nodes, central, time, zone, TIMEOUT);
-    }
-
-    WeeklyUsage(
-            ClusterLedger nodes, Optional<CentralLedger> central, InstantSource time, ZoneId zone, Duration timeout) {
-        this.timeout = timeout;
-        this.nodes = nodes;
-        this.central = central;
-        this.time = time;
-        this.zone = zone;
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.server.host.CarrelInstallation;
 import org.carrel.server.lifecycle.StartException;
@@ -55,12 +56,8 @@ final class CrashRecoveryDemo {
     int run() throws IOException, StartException, InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             stopRequested.countDown();
-            try {
-                // Wait for the cleanup, because the JVM exits as soon as its shutdown hooks return.
-                finished.await();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            // Wait for the cleanup, because the JVM exits as soon as its shutdown hooks return.
+            Threads.runUntilInterrupted(finished::await);
         }));
         System.out.println("carrel: to test crash recovery, Carrel will be killed with SIGKILL and restarted every "
                 + interval.toSeconds() + " seconds while the demo runs. The output of the restarted processes goes to "

@@ -20,6 +20,7 @@ import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.logging.Logging;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.config.Configuration;
 import org.carrel.config.DefaultPaths;
 import org.carrel.config.MachineSize;
 import org.carrel.config.Settings;
@@ -180,40 +181,26 @@ public final class DemoCommand implements Callable<Integer> {
         TakeOver from = takeOverOptions.request(demo.settings());
         StartupChecks.run(
                 demo.settings(), new StartupChecks.OptionHints("--state DIR", "--port PORT"), from.listeners());
-        if (me.isFirst() && !from.hasPredecessor())
+        boolean startsDemo = me.isFirst() && !from.hasPredecessor();
+        if (startsDemo)
             print("starting the demo with " + me.nodeCount() + (me.nodeCount() == 1 ? " node" : " nodes") + " …");
         if (me.isFirst() && !verbose) {
             Path file = DemoNodes.logFile(stateOf(me));
             Logging.redirectToFile(file);
             log = Optional.of(file);
         }
-        if (me.isFirst() && !from.hasPredecessor()) rserve = rserve.checkPort(DemoCommand::print);
+        if (startsDemo) rserve = rserve.checkPort(DemoCommand::print);
         demo = rserve.applyTo(demo, me);
         if (rserve.requested() && me.isFirst()) rserveProblem(demo, kinds).ifPresent(DemoCommand::print);
         demo = new DemoSettings(adjustSettings(demo.settings(), kinds), demo.password());
         Optional<Path> home = CarrelInstallation.home();
         if (home.isPresent() && me.isFirst()) demo.copyApps(home.get().resolve("demo/apps"));
         DemoNodes others = new DemoNodes(
-                me.isFirst() && !from.hasPredecessor() ? me.others() : List.of(),
-                port,
-                sharedArguments(me, rserve),
-                secret,
-                this::stateOf);
-        return new ServerProcess(
-                        features,
-                        ahead,
-                        demo.settings(),
-                        demo.configuration(features.schema(), machine),
-                        kinds,
-                        new Demo(
-                                demo,
-                                me,
-                                rserve,
-                                hash,
-                                from.hasPredecessor(),
-                                others,
-                                PrivilegedStartup.uids(stateOf(DemoNode.STANDALONE)),
-                                log))
+                startsDemo ? me.others() : List.of(), port, sharedArguments(me, rserve), secret, this::stateOf);
+        Configuration configuration = demo.configuration(features.schema(), machine);
+        Path uids = PrivilegedStartup.uids(stateOf(DemoNode.STANDALONE));
+        Demo lifecycle = new Demo(demo, me, rserve, hash, from.hasPredecessor(), others, uids, log);
+        return new ServerProcess(features, ahead, demo.settings(), configuration, kinds, lifecycle)
                 .run(takeOverOptions.describeProcess(), from, warmUp);
     }
 
@@ -233,13 +220,9 @@ public final class DemoCommand implements Callable<Integer> {
         if (sessions != null) arguments.addAll(List.of("--sessions", sessions.toString()));
         Path own = paths().demo("n1").state();
         Files.createDirectories(own);
-        return new CrashRecoveryDemo(
-                        arguments,
-                        new ServerAddress.Web(false, "localhost", port),
-                        secret,
-                        Duration.ofSeconds(seconds),
-                        own.resolve("kill-us.log"))
-                .run();
+        ServerAddress address = new ServerAddress.Web(false, "localhost", port);
+        Duration interval = Duration.ofSeconds(seconds);
+        return new CrashRecoveryDemo(arguments, address, secret, interval, own.resolve("kill-us.log")).run();
     }
 
     /// Returns the default number of nodes. A cluster is the default only for root, because root privileges are

@@ -2,7 +2,6 @@ package org.carrel.tools.demo;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,26 +11,17 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.carrel.config.DefaultPaths;
 
 /// Checks that R and Shiny are installed for the demo, and installs them if permitted. A failure does not stop the
 /// demo, whose built-in app works without R.
-public final class RInstaller {
+/// @param output receives progress messages for the user, one line at a time
+public record RInstaller(Tools tools, Consumer<String> output) {
     static final String MANUAL_INSTALL_COMMAND = "apt-get install --no-install-recommends r-base-core r-cran-shiny";
     private static final List<String> PACKAGES = List.of("r-base-core", "r-cran-shiny");
     private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final int UPDATE_TRIES = 3;
-
-    private final Tools tools;
-    private final Consumer<String> output;
-
-    /// @param output receives progress messages for the user, one line at a time
-    public RInstaller(Tools tools, Consumer<String> output) {
-        this.tools = tools;
-        this.output = output;
-    }
 
     public sealed interface Outcome {
         record Present() implements Outcome {}
@@ -136,11 +126,8 @@ public final class RInstaller {
                     List.of("/usr/lib/R/site-library", "/usr/lib/R/library", "/usr/local/lib/R/site-library"))
                 if (Files.exists(Path.of(library, "shiny", "DESCRIPTION"))) return true;
             try { // Shiny is not in a standard library directory, so ask R, which takes half a second.
-                return run(
-                                List.of("Rscript", "-e", "quit(status = !requireNamespace('shiny', quietly = TRUE))"),
-                                Duration.ofSeconds(60),
-                                lines -> {})
-                        == 0;
+                String check = "quit(status = !requireNamespace('shiny', quietly = TRUE))";
+                return run(List.of("Rscript", "-e", check), Duration.ofSeconds(60), _ -> {}) == 0;
             } catch (IOException noR) {
                 return false;
             } catch (InterruptedException stopped) {
@@ -160,11 +147,12 @@ public final class RInstaller {
             Process process = builder.start();
             Deque<String> last = new ArrayDeque<>();
             Thread reader = Thread.ofVirtual().start(() -> read(process, last));
-            AtomicLong seconds = new AtomicLong();
+            long seconds = 0;
             try {
                 while (!process.waitFor(PROGRESS_INTERVAL_SECONDS, TimeUnit.SECONDS)) {
-                    output.accept(command.getFirst() + " … " + seconds.addAndGet(PROGRESS_INTERVAL_SECONDS) + " s");
-                    if (seconds.get() >= timeout.toSeconds()) return 124;
+                    seconds += PROGRESS_INTERVAL_SECONDS;
+                    output.accept(command.getFirst() + " … " + seconds + " s");
+                    if (seconds >= timeout.toSeconds()) return 124;
                 }
                 reader.join(Duration.ofSeconds(5));
                 synchronized (last) {
@@ -177,8 +165,7 @@ public final class RInstaller {
         }
 
         private static void read(Process process, Deque<String> last) {
-            try (BufferedReader in =
-                    new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+            try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = in.readLine(); line != null; line = in.readLine())
                     synchronized (last) {
                         last.addLast(line);

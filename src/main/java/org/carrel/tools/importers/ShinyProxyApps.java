@@ -269,13 +269,11 @@ final class ShinyProxyApps {
             if (!labels.isEmpty()) yaml.map("labels", labels);
             yaml.close();
         }
-        SourcePosition target = spec.where("target-path");
-        if (spec.take("target-path").isPresent())
-            notes.add(
-                    target,
-                    "`target-path` was not imported. Carrel removes the session's URL prefix from each request and"
-                            + " sends the prefix in the X-Forwarded-Prefix header. If the app ignores this header,"
-                            + " as Jupyter does, set sessions.domain to give each session its own host name");
+        spec.skip(
+                "target-path",
+                "`target-path` was not imported. Carrel removes the session's URL prefix from each request and"
+                        + " sends the prefix in the X-Forwarded-Prefix header. If the app ignores this header,"
+                        + " as Jupyter does, set sessions.domain to give each session its own host name");
         return volumes.stream().anyMatch(volume -> volume.contains("{user}"));
     }
 
@@ -355,12 +353,9 @@ final class ShinyProxyApps {
                 .filter(spec::has)
                 .map(spec::where)
                 .findFirst();
-        SourcePosition expression = spec.where("access-expression");
-        if (spec.take("access-expression").isPresent())
-            notes.add(
-                    expression,
-                    "access-expression was not imported. Set `users` or"
-                            + " `groups` to control who can start the app");
+        spec.skip(
+                "access-expression",
+                "access-expression was not imported. Set `users` or `groups` to control who can start the app");
         List<String> named = convertNames(spec, "access-groups", "group", ShinyProxyApps::group);
         groups.addAll(named);
         List<String> users = convertNames(
@@ -449,10 +444,11 @@ final class ShinyProxyApps {
     private void writeLimits(YamlWriter yaml, SpringSection spec, boolean open) {
         SourcePosition limitAt =
                 spec.where(spec.has("container-memory-limit") ? "container-memory-limit" : "container-memory");
-        Optional<String> limit = first(spec, "container-memory-limit", "container-memory");
+        Optional<String> limit = spec.text("container-memory-limit");
+        Optional<String> olderLimit = spec.text("container-memory");
         SourcePosition requestAt = spec.where("container-memory-request");
         Optional<Long> request = spec.text("container-memory-request").flatMap(text -> memory(text, requestAt));
-        Optional<Long> limitBytes = limit.flatMap(text -> memory(text, limitAt));
+        Optional<Long> limitBytes = limit.or(() -> olderLimit).flatMap(text -> memory(text, limitAt));
         yaml.value("memory", Quantities.format(reservedMemory(request, limitBytes)));
         yaml.value("memory-limit", limitBytes.map(Quantities::format).orElse("unlimited"));
         if (limitBytes.isEmpty())
@@ -479,15 +475,6 @@ final class ShinyProxyApps {
         positiveNumber(spec.text("minimum-seats-available"))
                 .map(free -> Math.ceilDiv(Integer.parseInt(free), seats))
                 .ifPresent(free -> yaml.map("warm", Map.of("min-free", Integer.toString(free))));
-    }
-
-    private static Optional<String> first(SpringSection spec, String... keys) {
-        Optional<String> first = Optional.empty();
-        for (String key : keys) {
-            Optional<String> text = spec.text(key);
-            if (first.isEmpty()) first = text;
-        }
-        return first;
     }
 
     private Optional<Long> memory(String text, SourcePosition where) {

@@ -95,12 +95,9 @@ public final class ShinyProxyImporter {
                             + " another site"),
             Map.entry("api-security", "is not configurable: Carrel never lets pages on other sites call the API"));
 
-    private static final Map<String, String> DOCKER_ADVICE = Map.of(
-            "port-range-start", "",
-            "port-range-max", "",
-            "internal-networking", "",
-            "container-network", "", // Only used to resolve ${…} placeholders in apps.
-            "cert-path", "");
+    /// The Docker settings that need no note. `container-network` is only used to resolve ${…} placeholders in apps.
+    private static final List<String> IGNORED_DOCKER_KEYS =
+            List.of("port-range-start", "port-range-max", "internal-networking", "container-network", "cert-path");
 
     private static final Map<String, String> TOP_LEVEL_ADVICE = Map.of(
             "shiny", "",
@@ -165,7 +162,8 @@ public final class ShinyProxyImporter {
                 notes, lines, branding, appDefaults(proxy, docker, signIn, signInAt, provider.isPresent()));
         apps.write(yaml, proxy.sections("specs"));
         provider.ifPresent(it -> it.write(yaml, apps.groups(), adminGroups));
-        docker.reportUnread(DOCKER_ADVICE, "is not supported");
+        IGNORED_DOCKER_KEYS.forEach(docker::take);
+        docker.reportUnread(Map.of(), "is not supported");
         proxy.dropIfDefault("landing-page", "/");
         proxy.dropIfDefault("seat-wait-time", "300000");
         proxy.reportUnread(ADVICE, "is not supported");
@@ -300,13 +298,11 @@ public final class ShinyProxyImporter {
         List<Person> people = new ArrayList<>();
         Set<String> names = new HashSet<>();
         if (!signIn.equals(SIMPLE_AUTHENTICATION)) {
-            SourcePosition users = proxy.where("users");
-            if (proxy.take("users").isPresent())
-                notes.add(
-                        users,
-                        "the users list was not imported, because ShinyProxy"
-                                + " ignores the list when `authentication` is set to " + SettingsTree.forDisplay(signIn)
-                                + "; if you still need these users, add them in Carrel");
+            proxy.skip(
+                    "users",
+                    "the users list was not imported, because ShinyProxy"
+                            + " ignores the list when `authentication` is set to " + SettingsTree.forDisplay(signIn)
+                            + "; if you still need these users, add them in Carrel");
             return people;
         }
         for (SpringSection user : proxy.sections("users")) {

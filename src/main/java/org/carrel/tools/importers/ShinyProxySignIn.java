@@ -18,7 +18,7 @@ import org.carrel.cli.conversion.ImportResult.Notes;
 /// Converts ShinyProxy's OpenID Connect or LDAP settings to a Carrel identity provider. Secrets are not copied, because
 /// Carrel keeps them in separate files. Source: `OpenIDAuthenticationBackend` and `LDAPAuthenticationBackend` of
 /// containerproxy.
-final class ShinyProxySignIn {
+record ShinyProxySignIn(String kind, SpringSection section, SourcePosition where, Notes notes) {
     private static final String OPENID = "openid";
     private static final String LDAP = "ldap";
 
@@ -35,18 +35,6 @@ final class ShinyProxySignIn {
     /// Extracts the user name attribute from a pattern such as `uid={0},ou=people` or
     /// `(&(objectClass=person)(sAMAccountName={0}))`.
     private static final Pattern USERNAME_ATTRIBUTE = Pattern.compile("([A-Za-z][A-Za-z0-9-]*)=\\{0}");
-
-    private final String kind;
-    private final SpringSection section;
-    private final SourcePosition where;
-    private final Notes notes;
-
-    private ShinyProxySignIn(String kind, SpringSection section, SourcePosition where, Notes notes) {
-        this.kind = kind;
-        this.section = section;
-        this.where = where;
-        this.notes = notes;
-    }
 
     /// @param authentication the value of `proxy.authentication`
     /// @return empty if another authentication method is used or the provider's URL is missing
@@ -131,13 +119,9 @@ final class ShinyProxySignIn {
     }
 
     private void writeSecretFile(YamlWriter yaml, String key, String fileKey, String file) {
-        SourcePosition at = section.where(key);
-        if (section.take(key).isEmpty()) return;
-        yaml.value(fileKey, file);
-        notes.add(
-                at,
-                key + " was not copied. Save its value in the file " + file
-                        + " next to carrel.yaml. Make that file readable only by root");
+        String note = key + " was not copied. Save its value in the file " + file
+                + " next to carrel.yaml. Make that file readable only by root";
+        if (section.skip(key, note)) yaml.value(fileKey, file);
     }
 
     /// Writes the group mapping in lower case, because group names are case-insensitive in ShinyProxy too.

@@ -96,14 +96,14 @@ final class ShinyServerAdvice {
             Map.entry("directory_index", NO_LIST),
             Map.entry("sanitize_errors", ERRORS));
 
-    /// For each of these directives, the value that matches Carrel's behavior and therefore needs no note.
-    private static final Map<String, Boolean> CARREL_BEHAVIOR = Map.of(
-            "directory_index", false,
-            "sanitize_errors", false,
-            "disable_websockets", false,
-            "allow_app_override", false,
-            "preserve_logs", false,
-            "log_as_user", false);
+    /// The directives that match Carrel's behavior when they are off, and then need no note.
+    private static final Set<String> OFF_IN_CARREL = Set.of(
+            "directory_index",
+            "sanitize_errors",
+            "disable_websockets",
+            "allow_app_override",
+            "preserve_logs",
+            "log_as_user");
 
     /// The names of all known directives.
     static final Set<String> NAMES =
@@ -125,8 +125,7 @@ final class ShinyServerAdvice {
     }
 
     private static boolean matchesCarrel(Directive directive) {
-        Boolean carrelValue = CARREL_BEHAVIOR.get(directive.name());
-        return carrelValue != null && carrelValue == isOn(directive)
+        return OFF_IN_CARREL.contains(directive.name()) && !isOn(directive)
                 || directive.is("app_idle_timeout") && directive.first().matches("[1-9]|[1-5]\\d|60");
     }
 

@@ -127,9 +127,12 @@ final class ShinyServerApps {
         Path last = path.getFileName();
         Optional<AppId> id = AppId.nearest(address.isEmpty() && last != null ? last.toString() : address)
                 .map(wanted -> wanted.uniqueAmong(written));
-        Optional<String> problem = problem(id);
-        if (id.isEmpty() || problem.isPresent()) {
-            note(directive, path + " was not imported: " + problem.orElse(""));
+        boolean isFull = written.size() == SettingsReader.MAX_APPS;
+        if (isFull || id.isEmpty()) {
+            String problem = isFull
+                    ? "Carrel supports at most " + SettingsReader.MAX_APPS + " apps"
+                    : "an app name must contain letters or digits; add the app to the `apps` section under a valid name";
+            note(directive, path + " was not imported: " + problem);
             return;
         }
         written.add(id.get());
@@ -148,15 +151,6 @@ final class ShinyServerApps {
         yaml.value("memory", Quantities.format(ImportResult.DEFAULT_RESERVED_MEMORY));
         yaml.value("memory-limit", "unlimited");
         yaml.close();
-    }
-
-    private Optional<String> problem(Optional<AppId> id) {
-        if (written.size() == SettingsReader.MAX_APPS)
-            return Optional.of("Carrel supports at most " + SettingsReader.MAX_APPS + " apps");
-        if (id.isEmpty())
-            return Optional.of("an app name must contain letters or digits; add the"
-                    + " app to the `apps` section under a valid name");
-        return Optional.empty();
     }
 
     /// Writes the number of users per R process, and the total number of users if the file limits it.

@@ -69,15 +69,17 @@ final class SpringSection {
         return Optional.ofNullable(entries.remove(normalizeKey(key))).map(Entry::value);
     }
 
+    /// Consumes a key that is not imported, and adds the note if the key was present.
+    /// @return whether the key was present
+    boolean skip(String key, String note) {
+        if (has(key)) notes.add(where(key), note);
+        return take(key).isPresent();
+    }
+
     SpringSection section(String key) {
         SourcePosition at = where(key);
-        return new SpringSection(
-                take(key)
-                        .filter(Fields.class::isInstance)
-                        .map(Fields.class::cast)
-                        .orElse(Fields.empty(at)),
-                placeholders,
-                notes);
+        Fields fields = take(key).orElse(null) instanceof Fields given ? given : Fields.empty(at);
+        return new SpringSection(fields, placeholders, notes);
     }
 
     List<SpringSection> sections(String key) {

@@ -29,6 +29,7 @@ import org.carrel.cli.Subcommand;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.config.ClusterSettings;
+import org.carrel.config.Configuration;
 import org.carrel.config.DefaultPaths;
 import org.carrel.config.MachineSize;
 import org.carrel.config.Settings;
@@ -191,15 +192,9 @@ public final class WarmCommand implements Callable<Integer> {
         Settings settings = withTrainingAddresses(DemoCommand.withRunnableApps(defaults.settings(), kinds), node);
         DemoSettings demo = new DemoSettings(settings, defaults.password());
         DemoCommand.writeUsers(demo, PasswordHash.of(PASSWORD));
+        Configuration configuration = demo.configuration(features.schema(), machineSize);
         try (PrivilegedStartup oneUid = PrivilegedStartup.ofOneUid(settings);
-                Server server = new Server(
-                        features,
-                        settings,
-                        demo.configuration(features.schema(), machineSize),
-                        kinds,
-                        oneUid,
-                        key,
-                        List.of())) {
+                Server server = new Server(features, settings, configuration, kinds, oneUid, key, List.of())) {
             server.gateway().accept();
             action.run(server);
         }

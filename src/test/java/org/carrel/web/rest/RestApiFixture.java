@@ -68,7 +68,6 @@ import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.web.PublishedMapper;
 import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.feature.usage.UsageResources;
-import org.carrel.feature.usage.UsageService;
 import org.carrel.feature.usage.api.ResourceConsumption;
 import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageLine;
@@ -149,7 +148,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         NodeMapper nodes = new NodeMapper(new NodeMapper.LocalProperties(
                 () -> Set.of("agent", "gateway"), Map.of("gpu", "no"), () -> Set.of(new AppId("faithful"))));
         Reauthenticator reauthentication = new Reauthenticator(this, this, this);
-        UsageService ledger = new UsageService(new SampleUsage(), () -> FakeAgent.NOW, ZoneOffset.UTC);
+        UsageResources ledger = new UsageResources(new SampleUsage(), () -> FakeAgent.NOW, ZoneOffset.UTC);
         UsageReports usage = question -> new UsageReports.Report(
                 usedThisWeek.entrySet().stream()
                         .map(each -> new UsageLine(
@@ -226,7 +225,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(new HomeResources(Optional.of(homes), replicas, this::at, agent, people, audited::add).routes());
         routes.addAll(new MachineResources(pools, agent, audited::add, eventStreams).routes());
         routes.addAll(new PoolResources(pools, audited::add).routes());
-        routes.addAll(new UsageResources(ledger).routes());
+        routes.addAll(ledger.routes());
         routes.addAll(new BackupResources(backups, audited::add).routes());
         routes.addAll(new JoinTokenResources(
                         (life, roles) -> {

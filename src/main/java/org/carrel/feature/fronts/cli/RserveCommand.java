@@ -67,18 +67,16 @@ public final class RserveCommand extends ApiCommand {
                 orUnknown(connection.node()),
                 connection.state(),
                 Formatting.duration(Duration.ofSeconds(connection.ageSeconds())),
-                Optional.ofNullable(connection.receivedBytes())
-                        .map(Formatting::bytes)
-                        .orElse(UNKNOWN),
-                Optional.ofNullable(connection.sentBytes())
-                        .map(Formatting::bytes)
-                        .orElse(UNKNOWN),
+                bytes(connection.receivedBytes()),
+                bytes(connection.sentBytes()),
                 Optional.ofNullable(connection.cpuPercent())
                         .map(percent -> String.format(Locale.ROOT, "%.0f %%", percent))
                         .orElse(UNKNOWN),
-                Optional.ofNullable(connection.memoryBytes())
-                        .map(Formatting::bytes)
-                        .orElse(UNKNOWN));
+                bytes(connection.memoryBytes()));
+    }
+
+    private static String bytes(@Nullable Long count) {
+        return count == null ? UNKNOWN : Formatting.bytes(count);
     }
 
     private static String orUnknown(@Nullable String text) {

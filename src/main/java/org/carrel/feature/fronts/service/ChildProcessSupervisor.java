@@ -112,7 +112,7 @@ public final class ChildProcessSupervisor implements AutoCloseable {
             if (replica == null) continue;
             openNumbers.add(connection.inode());
             ConnectionState next = connections.merge(
-                    connection.inode(), observe(connection, known, now), (before, fresh) -> merge(before, fresh));
+                    connection.inode(), observe(connection, known, now), ChildProcessSupervisor::merge);
             if (next.disconnectedAt().isPresent()
                     && hasGraceExpired(
                             replica.session(), now - next.disconnectedAt().get()))

@@ -30,12 +30,6 @@ public final class FrontCounts {
         ended.getOrDefault(reason, new LongAdder()).increment();
     }
 
-    /// Sets the consumers of waiting times and response times.
-    public void setTimers(LongConsumer waited, LongConsumer answered) {
-        waitTimes = waited;
-        responseTimes = answered;
-    }
-
     /// Returns the number of clients that are currently connected to a replica.
     public int open() {
         return open.get();

@@ -55,17 +55,16 @@ public final class FrontMetrics {
                 counts::refusedCommands);
         metrics.counter("carrel_front_bytes_from_clients", "Bytes received", labels, counts::bytesFromClients);
         metrics.counter("carrel_front_bytes_to_clients", "Bytes sent", labels, counts::bytesToClients);
-        counts.setTimers(
-                metrics.histogram(
-                        "carrel_front_wait",
-                        "Time that a client connection waits to be assigned to a service replica",
-                        labels,
-                        LATENCY_BUCKETS),
-                metrics.histogram(
-                        "carrel_front_answer",
-                        "Time between a request and the first byte of its response",
-                        labels,
-                        LATENCY_BUCKETS));
+        counts.waitTimes = metrics.histogram(
+                "carrel_front_wait",
+                "Time that a client connection waits to be assigned to a service replica",
+                labels,
+                LATENCY_BUCKETS);
+        counts.responseTimes = metrics.histogram(
+                "carrel_front_answer",
+                "Time between a request and the first byte of its response",
+                labels,
+                LATENCY_BUCKETS);
         for (FrontCloseReason reason : FrontCloseReason.values())
             metrics.counter(
                     "carrel_front_ended",

@@ -7,12 +7,12 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.crypto.Cipher;
+import org.carrel.base.RandomBytes;
 
 /// The RSA key and nonce for Rserve's secure login. R's client always requests a key and encrypts the user name and
 /// password with it, even over TLS. One key pair is generated on first use and kept for the life of the process.
@@ -33,12 +33,11 @@ final class RserveLoginKey {
                 command -> Thread.ofVirtual().name("front-key").start(command));
     }
 
-    private final byte[] nonce = new byte[NONCE_BYTES];
+    private final byte[] nonce = RandomBytes.next(NONCE_BYTES);
     private final KeyPair pair;
 
     private RserveLoginKey(KeyPair pair) {
         this.pair = pair;
-        new SecureRandom().nextBytes(nonce);
     }
 
     /// Returns the key with a new nonce for one connection. The first result takes a fraction of a second, because

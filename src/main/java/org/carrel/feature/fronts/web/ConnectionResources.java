@@ -2,6 +2,7 @@ package org.carrel.feature.fronts.web;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,16 +56,12 @@ public record ConnectionResources(Nodes nodes, Views views, Audit audit) {
 
     private Answer list(ApiCall apiCall) throws InterruptedException {
         Nodes.Responses<FrontConnectionList> responses = queryAllNodes();
-        List<ConnectionInfo> all = ConnectionMapper.merge(responses.answers());
-        return ApiCall.json(
-                200,
-                new ConnectionsInfo(
-                        apiCall.parameter("app")
-                                .map(app -> all.stream()
-                                        .filter(connection -> connection.app().equals(app))
-                                        .toList())
-                                .orElse(all),
-                        responses.unreachable().stream().map(NodeName::value).toList()));
+        List<ConnectionInfo> listed = new ArrayList<>(ConnectionMapper.merge(responses.answers()));
+        apiCall.parameter("app")
+                .ifPresent(app -> listed.removeIf(it -> !it.app().equals(app)));
+        List<String> silent =
+                responses.unreachable().stream().map(NodeName::value).toList();
+        return ApiCall.json(200, new ConnectionsInfo(listed, silent));
     }
 
     private Nodes.Responses<FrontConnectionList> queryAllNodes() throws InterruptedException {
@@ -78,14 +75,13 @@ public record ConnectionResources(Nodes nodes, Views views, Audit audit) {
         String id = apiCall.pathParameter("id");
         Matcher parts = ID.matcher(id);
         // All nodes are queried only to describe the connection, because any node could be its gateway.
-        ConnectionInfo connection = (parts.matches()
-                        ? ConnectionMapper.merge(queryAllNodes().answers())
-                        : List.<ConnectionInfo>of())
-                .stream()
-                        .filter(it -> id.equals(it.id()))
-                        .findFirst()
-                        .orElseThrow(() -> apiCall.refuse(
-                                404, "connection not found; see " + CONNECTIONS + " for the open connections"));
+        List<ConnectionInfo> all =
+                parts.matches() ? ConnectionMapper.merge(queryAllNodes().answers()) : List.of();
+        ConnectionInfo connection = all.stream()
+                .filter(it -> id.equals(it.id()))
+                .findFirst()
+                .orElseThrow(() ->
+                        apiCall.refuse(404, "connection not found; see " + CONNECTIONS + " for the open connections"));
         try {
             boolean found = nodes.at(new NodeName(parts.group(1)))
                     .api(NodeConnections.class)

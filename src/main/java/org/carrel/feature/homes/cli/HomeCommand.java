@@ -1,7 +1,9 @@
 package org.carrel.feature.homes.cli;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -68,9 +70,9 @@ public final class HomeCommand extends ApiCommand {
     @Override
     public Integer call() throws IOException, CommandException, InterruptedException {
         ApiClient client = client();
-        HomeReplicaActions replicas = new HomeReplicaActions(environment(), client, server.json);
+
         if (arguments.size() == 1 && arguments.getFirst().equals("restore") && sourceNode.isPresent())
-            return replicas.restore(replicas.homesOn(sourceNode.get()), yes);
+            return restore(client, homesOn(client, sourceNode.get()));
         if (sourceNode.isPresent())
             throw new CommandException(
                     ExitCode.USAGE, "--of can only be used like this: carrel home restore --of NODE");
@@ -79,7 +81,7 @@ public final class HomeCommand extends ApiCommand {
         if (arguments.size() == 3 && arguments.getFirst().equals("move"))
             return move(client, arguments.get(1), arguments.get(2));
         if (arguments.size() == 2 && arguments.getFirst().equals("restore"))
-            return replicas.restore(List.of(client.get(path(arguments.get(1)), HomeInfo.class)), yes);
+            return restore(client, List.of(client.get(path(arguments.get(1)), HomeInfo.class)));
         throw new CommandException(
                 ExitCode.USAGE,
                 "Invalid arguments. Use one of: carrel home, carrel home USER,"
@@ -104,7 +106,7 @@ public final class HomeCommand extends ApiCommand {
                             .map(home -> List.of(
                                     Formatting.clean(home.user()),
                                     Formatting.clean(Objects.requireNonNullElse(home.node(), "-")),
-                                    HomeReplicaActions.describeNewest(home).orElse("-")))
+                                    describeNewest(home).orElse("-")))
                             .toList());
         return ExitCode.OK.code();
     }
@@ -117,9 +119,8 @@ public final class HomeCommand extends ApiCommand {
     private static String describe(HomeInfo home) {
         String user = Formatting.clean(home.user());
         if (home.node() == null) return user + " has no home directory yet, or the nodes use shared storage.";
-        String replica = HomeReplicaActions.describeNewest(home)
-                .map(it -> ", with a replica on " + it)
-                .orElse("");
+        String replica =
+                describeNewest(home).map(it -> ", with a replica on " + it).orElse("");
         String returned = home.returnedFrom() == null || home.returnedIn() == null
                 ? ""
                 : " The old node " + Formatting.clean(home.returnedFrom())
@@ -127,6 +128,45 @@ public final class HomeCommand extends ApiCommand {
                         + " files. The old node's versions are saved in the folder \""
                         + Formatting.clean(home.returnedIn()) + "\" in the home directory.";
         return "The home directory of " + user + " is on " + Formatting.clean(home.node()) + replica + "." + returned;
+    }
+
+    /// Describes the location and the age of the newest replica.
+    private static Optional<String> describeNewest(HomeInfo home) {
+        return Optional.ofNullable(home.replicas())
+                .flatMap(some -> some.stream().findFirst())
+                .map(Formatting::replica);
+    }
+
+    private static List<HomeInfo> homesOn(ApiClient client, String node) throws IOException {
+        return client.list(ApiProtocol.HOMES, HomeInfo.class).stream()
+                .filter(home -> node.equals(home.node()))
+                .toList();
+    }
+
+    /// Restores each home from its replica. A failure is reported and does not stop the remaining homes.
+    private int restore(ApiClient client, List<HomeInfo> homes) throws CommandException {
+        for (HomeInfo home : homes)
+            printlnError(Formatting.clean(home.user()) + ": "
+                    + describeNewest(home)
+                            .map(replica -> "replica on " + replica)
+                            .orElse("no replica"));
+        if (environment().terminal()
+                && !yes
+                && !environment().confirm("Restore from the replicas listed above? [y/N] "))
+            throw new CommandException(ExitCode.FAILED, "Canceled. No home directory was restored.");
+        List<HomeInfo> restored = new ArrayList<>();
+        for (HomeInfo home : homes)
+            try {
+                restored.add(client.post(ApiProtocol.HOMES + "/" + home.user() + "/restore", Map.of(), HomeInfo.class));
+            } catch (IOException refused) {
+                printlnError(Formatting.clean(home.user() + ": " + refused.getMessage()));
+            }
+        if (server.json) printJsonItems(restored);
+        else
+            for (HomeInfo home : restored)
+                println("The home directory of " + Formatting.clean(home.user()) + " is now on "
+                        + Formatting.clean(Objects.requireNonNullElse(home.node(), "-")) + ".");
+        return restored.size() == homes.size() ? ExitCode.OK.code() : ExitCode.FAILED.code();
     }
 
     private int move(ApiClient client, String user, String to)

@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeService.Answer;
 
@@ -23,20 +25,21 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
         return all(TIMEOUT);
     }
 
+    /// Returns the inventories of the nodes that respond in time.
+    static Map<NodeName, ReplicaService.Inventory> inventories(Nodes nodes, View view, Duration timeout)
+            throws InterruptedException {
+        return nodes.all(view, timeout, node -> node.api(ReplicaService.class).inventory())
+                .answers();
+    }
+
     private Listing all(Duration timeout) throws InterruptedException {
         Map<Owner, List<LocatedReplica>> all = new HashMap<>();
         Map<Owner, ReplicaService.Returned> returned = new HashMap<>();
-        nodes.all(
-                        views.current(),
-                        timeout,
-                        node -> node.api(ReplicaService.class).inventory())
-                .answers()
-                .forEach((node, kept) -> {
-                    kept.replicas()
-                            .forEach(replica -> all.computeIfAbsent(replica.user(), it -> new ArrayList<>())
-                                    .add(new LocatedReplica(node, replica)));
-                    kept.returned().forEach(one -> returned.put(one.user(), one));
-                });
+        inventories(nodes, views.current(), timeout).forEach((node, kept) -> {
+            for (ReplicaService.Replica replica : kept.replicas())
+                all.computeIfAbsent(replica.user(), _ -> new ArrayList<>()).add(new LocatedReplica(node, replica));
+            kept.returned().forEach(one -> returned.put(one.user(), one));
+        });
         all.values().forEach(ClusterReplicas::sortNewestFirst);
         return new Listing(all, returned);
     }
@@ -64,13 +67,8 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
     private static void sortNewestFirst(List<LocatedReplica> replicas) {
         Map<LocatedReplica, Long> newerOnes = new HashMap<>();
         for (LocatedReplica one : replicas)
-            newerOnes.put(
-                    one,
-                    replicas.stream()
-                            .filter(other -> other.replica()
-                                    .label()
-                                    .isNewerThan(one.replica().label()))
-                            .count());
+            for (LocatedReplica other : replicas)
+                if (other.replica().label().isNewerThan(one.replica().label())) newerOnes.merge(one, 1L, Long::sum);
         replicas.sort(Comparator.comparing((LocatedReplica one) -> newerOnes.getOrDefault(one, 0L))
                 .thenComparing(one -> one.replica().at(), Comparator.reverseOrder()));
     }

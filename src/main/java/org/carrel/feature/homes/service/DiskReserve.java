@@ -7,16 +7,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// The part of the disk that replicas must leave free for the sessions on this node.
-record DiskReserve(int freePercent, Usage disk) {
+public record DiskReserve(int freePercent, Usage disk) {
     /// Beyond this size, a transfer must leave one more percent free. A large home therefore never uses up the space
     /// that the updates of the small homes need.
     static final long LARGE_TRANSFER_BYTES = 8 << 20;
 
-    interface Usage {
+    public interface Usage {
         double freePercent() throws IOException;
     }
 
-    static DiskReserve of(Path directory, int freePercent) {
+    public static DiskReserve of(Path directory, int freePercent) {
         return new DiskReserve(freePercent, () -> {
             FileStore store = Files.getFileStore(directory);
             return 100.0 * store.getUsableSpace() / store.getTotalSpace();

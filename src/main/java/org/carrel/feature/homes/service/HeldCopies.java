@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.AlertSource;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
@@ -43,10 +44,6 @@ final class HeldCopies {
     HeldCopies(HomeReconciler.Parts parts) {
         this.parts = parts;
         this.owners = new HomeOwners(parts.accounts());
-    }
-
-    NodeName node() {
-        return parts.me();
     }
 
     void returnAll(List<StoredCopy> all) throws IOException, InterruptedException {
@@ -110,17 +107,12 @@ final class HeldCopies {
     }
 
     private void queue(Replicator replicator, StoredCopy held, Owner recipient, NodeName home) {
-        replicator.queue().add(recipient, () -> {
-            try {
-                attempt(recipient, () -> {
-                    replicator.sendBack(held, recipient, home);
-                    parts.copies().relabel(held, HomeLabel.NONE);
-                    failures.remove(recipient);
-                });
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        PeriodicTask.Task sendBack = () -> {
+            replicator.sendBack(held, recipient, home);
+            parts.copies().relabel(held, HomeLabel.NONE);
+            failures.remove(recipient);
+        };
+        replicator.queue().add(recipient, Threads.untilInterrupted(() -> attempt(recipient, sendBack)));
     }
 
     private void attempt(Owner recipient, PeriodicTask.Task task) throws InterruptedException {

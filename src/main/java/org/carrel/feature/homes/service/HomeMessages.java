@@ -10,7 +10,6 @@ import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
-import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.jspecify.annotations.Nullable;
@@ -43,16 +42,12 @@ public final class HomeMessages {
             long version,
             @Nullable String account) {
         static Line of(Owner user, HomeLocations.Entry entry) {
-            return new Line(
-                    user.value(),
-                    entry.node().value(),
-                    entry.version(),
-                    entry.account().map(AccountId::value).orElse(null));
+            HomeRecord home = HomeRecord.of(entry);
+            return new Line(user.value(), home.node(), home.version(), home.account());
         }
 
         public HomeLocations.Entry entry() {
-            return new HomeLocations.Entry(
-                    new NodeName(node), version, Optional.ofNullable(account).map(AccountId::new));
+            return new HomeRecord(node, version, account).entry();
         }
     }
 

@@ -45,10 +45,9 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
 
     private final Optional<LocalHomes> local;
     private final HomeOwners owners;
-    private final StoredCopies copies;
+    private final Parts parts;
     private final HeldCopies held;
-    private final Views views;
-    private final InstantSource time;
+
     private final PeriodicTask rounds;
     private final HomeProblems failures = new HomeProblems();
     private final Map<AccountId, Instant> unknownSince = new HashMap<>();
@@ -71,9 +70,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
     public HomeReconciler(Parts parts, Duration interval) {
         this.local = parts.local();
         this.owners = new HomeOwners(parts.accounts());
-        this.copies = parts.copies();
-        this.views = parts.views();
-        this.time = parts.time();
+        this.parts = parts;
         this.held = new HeldCopies(parts);
         this.ownersAtStart = local.map(LocalHomes::ownersAtStart).orElse(Map.of());
         this.rounds = new PeriodicTask("homes", "check the owners of home directories", interval, this::runRound);
@@ -87,7 +84,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
 
     /// Checks every directory on this node once.
     void runRound() throws IOException, InterruptedException {
-        List<StoredCopy> all = copies.all();
+        List<StoredCopy> all = parts.copies().all();
         local.ifPresent(homes -> homes.formerHomes().update(all));
         Set<Owner> failed = new HashSet<>();
         boolean hasHeldMore = false;
@@ -103,7 +100,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
         }
         failures.retain(failed::contains);
         ownersAtStart = Map.of();
-        held.returnAll((hasHeldMore ? copies.all() : all)
+        held.returnAll((hasHeldMore ? parts.copies().all() : all)
                 .stream().filter(copy -> copy.kind() == Kind.HELD).toList());
     }
 
@@ -135,11 +132,11 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
 
     /// Changes a copy's label and checks the copy again, because the new label may require another action.
     private boolean relabel(StoredCopy copy, HomeLabel label) throws IOException {
-        return copies.relabel(copy, label) && !label.equals(copy.label()) && reconcile(copy.with(label));
+        return parts.copies().relabel(copy, label) && !label.equals(copy.label()) && reconcile(copy.with(label));
     }
 
     private boolean hold(StoredCopy copy, boolean isAccountGone) throws IOException {
-        if (!copies.hold(copy, isAccountGone)) return false;
+        if (!parts.copies().hold(copy, isAccountGone)) return false;
         local.ifPresent(homes -> homes.formerHomes().remove(copy.user()));
         log.info(
                 "set aside a user's files user={} copy={} because=\"{}\"",
@@ -158,7 +155,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
                 .orElse(Location.SHARED);
         boolean isInUse = location == Location.ELSEWHERE
                 && copy.label().lineage().isPresent()
-                && local.orElseThrow().inUse(views.current()).contains(user);
+                && local.orElseThrow().inUse(parts.views().current()).contains(user);
         boolean wasHome =
                 local.filter(homes -> homes.formerHomes().contains(user)).isPresent();
         return new StoredCopyDecision(copy, ownership(copy), location, isInUse, wasHome);
@@ -170,17 +167,18 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
         AccountId account = copy.label().account().orElseThrow();
         // During a network partition, the account may exist on the unreachable nodes and be using its shared home right
         // now.
-        boolean isCutOff = views.current().others().values().stream()
+        boolean isCutOff = parts.views().current().others().values().stream()
                 .anyMatch(other -> other.state() == OtherNode.State.UNREACHABLE);
         if (isCutOff && local.isEmpty()) unknownSince.remove(account);
-        Instant since = unknownSince.computeIfAbsent(account, _ -> time.instant());
-        return time.instant().isBefore(since.plus(UNKNOWN_ACCOUNT_TIMEOUT)) ? Ownership.UNKNOWN : Ownership.GONE;
+        Instant now = parts.time().instant();
+        Instant since = unknownSince.computeIfAbsent(account, _ -> now);
+        return now.isBefore(since.plus(UNKNOWN_ACCOUNT_TIMEOUT)) ? Ownership.UNKNOWN : Ownership.GONE;
     }
 
     private Problem problem(IOException failure) {
         return new Problem(
                 "could not label or set aside the files of ",
-                " on " + held.node() + ": " + failure.getMessage(),
+                " on " + parts.me() + ": " + failure.getMessage(),
                 "Carrel will retry. Check the disk that stores the home directories");
     }
 

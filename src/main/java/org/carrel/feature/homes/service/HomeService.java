@@ -3,6 +3,7 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
@@ -64,5 +65,13 @@ public interface HomeService {
 
         /// @param reason the reason for the refusal, including what to do
         record Refused<T>(String reason) implements Answer<T> {}
+
+        /// Returns the value, or throws the exception that is created from the reason for the refusal.
+        default <E extends Exception> T orElseThrow(Function<String, E> failure) throws E {
+            return switch (this) {
+                case Done<T>(var value) -> value;
+                case Refused<T>(var reason) -> throw failure.apply(reason);
+            };
+        }
     }
 }

@@ -39,8 +39,7 @@ final class IncomingReplica implements AutoCloseable {
         } catch (InterruptedException closing) {
             failure = Optional.of("this node was shut down");
         } finally {
-            in.close();
-            out.close();
+            close();
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.file.OutgoingTransfer;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -40,6 +41,10 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     private static final int MAX_CONCURRENT_MOVES = 4;
     private static final int MAX_REMEMBERED_MOVES = 1000;
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(20);
+
+    /// The archive of a home directory that is being sent to another node.
+    private record HomeArchive(Owner user, NodeName to, OutgoingTransfer bytes) {}
 
     private final LocalHomes homes;
     private final HomeRegistry registry;
@@ -86,9 +91,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
                 && (withFiles || copies.find(user, StoredCopy.Kind.HOME).exists()))
             return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
         List<String> inUse = sessionsUsingHome(user);
-        if (!inUse.isEmpty())
-            return new Answer.Refused<>("the home directory of " + user + " is in use by these sessions: "
-                    + String.join(", ", inUse) + "; stop them first");
+        if (!inUse.isEmpty()) return refuseAsInUse(user, inUse);
         Move started;
         synchronized (moves) {
             if (moves.values().stream()
@@ -150,21 +153,17 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     }
 
     private void copy(Move move, HomeService source, AtomicLong bytes) throws IOException, InterruptedException {
-        switch (source.open(move.user(), homes.me())) {
-            case Answer.Refused<String>(var reason) -> throw new IOException(reason);
-            case Answer.Done<String>(var archiveId) -> {
-                var progress = scheduler.scheduleWithFixedDelay(
-                        () -> updateMove(move, Move.State.COPYING, bytes.get(), ""), 500, 500, TimeUnit.MILLISECONDS);
-                try (IncomingArchive incomingArchive = new IncomingArchive(source, archiveId, bytes)) {
-                    files.unpack(move.user(), incomingArchive);
-                    incomingArchive.confirm();
-                } catch (IOException failed) {
-                    cancelAt(source, archiveId);
-                    throw failed;
-                } finally {
-                    progress.cancel(false);
-                }
-            }
+        String archiveId = source.open(move.user(), homes.me()).orElseThrow(IOException::new);
+        var progress = scheduler.scheduleWithFixedDelay(
+                () -> updateMove(move, Move.State.COPYING, bytes.get(), ""), 500, 500, TimeUnit.MILLISECONDS);
+        try (IncomingArchive incomingArchive = new IncomingArchive(source, archiveId, bytes)) {
+            files.unpack(move.user(), incomingArchive);
+            incomingArchive.confirm();
+        } catch (IOException failed) {
+            cancelAt(source, archiveId);
+            throw failed;
+        } finally {
+            progress.cancel(false);
         }
     }
 
@@ -232,11 +231,14 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         List<String> inUse = sessionsUsingHome(user);
         if (!inUse.isEmpty()) {
             homes.reopen(user);
-            return new Answer.Refused<>("the home directory of " + user + " is in use by these sessions: "
-                    + String.join(", ", inUse) + "; stop them first");
+            return refuseAsInUse(user, inUse);
         }
         String name = UUID.randomUUID().toString();
-        homeArchives.put(name, HomeArchive.pack(user, to, files));
+        OutgoingTransfer bytes = new OutgoingTransfer("home-packer", MAX_PIECE_BYTES, PIECE_TIMEOUT, packed -> {
+            files.pack(user, packed);
+            return List.of();
+        });
+        homeArchives.put(name, new HomeArchive(user, to, bytes));
         log.info("sending a home directory to another node user={} to={}", user, to);
         return new Answer.Done<>(name);
     }
@@ -260,7 +262,8 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         if (known == null)
             throw new IOException(
                     "the archive of the home directory no longer exists on this node; start the move again");
-        return known.piece(number);
+        OutgoingTransfer.Chunk chunk = known.bytes().chunk(number);
+        return new Piece(chunk.bytes(), chunk.last() ? Optional.of(chunk.sum()) : Optional.empty());
     }
 
     @Override
@@ -285,7 +288,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
 
     private void cancelAbandonedMoves() {
         homeArchives.forEach((name, archive) -> {
-            if (archive.idleTime().compareTo(IDLE_TIMEOUT) < 0) return;
+            if (archive.bytes().idleTime().compareTo(IDLE_TIMEOUT) < 0) return;
             log.warn(
                     "canceled the move of a home directory because the"
                             + " receiving node stopped reading the data user={} to={}",
@@ -298,7 +301,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     private void end(Owner user) {
         homeArchives.entrySet().removeIf(entry -> {
             if (!entry.getValue().user().equals(user)) return false;
-            entry.getValue().close();
+            entry.getValue().bytes().close();
             return true;
         });
         homes.reopen(user);
@@ -330,6 +333,11 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         return Stream.concat(here, elsewhere).distinct().limit(5).toList();
     }
 
+    private static <T> Answer<T> refuseAsInUse(Owner user, List<String> inUse) {
+        return new Answer.Refused<>("the home directory of " + user + " is in use by these sessions: "
+                + String.join(", ", inUse) + "; stop them first");
+    }
+
     private static String describe(SessionKey key, NodeName node) {
         return key.app() + " \"" + key.name() + "\" on " + node;
     }
@@ -337,6 +345,6 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     @Override
     public void close() {
         scheduler.shutdownNow();
-        homeArchives.values().forEach(HomeArchive::close);
+        homeArchives.values().forEach(archive -> archive.bytes().close());
     }
 }

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.carrel.base.AlertSource;
+import org.carrel.base.Threads;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.HomeLabel;
@@ -70,18 +71,6 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
 
     /// @param directory the directory for the list of replicas, which must be on the same disk as the replicas
     public LocalReplicaService(
-            LocalHomes homes,
-            NodeId me,
-            StoredCopies copies,
-            ReplicaFiles files,
-            Path directory,
-            ReplicaLimits limits,
-            Views views,
-            InstantSource time) {
-        this(homes, me, copies, files, directory, limits, DiskReserve.of(directory, limits.freePercent()), views, time);
-    }
-
-    LocalReplicaService(
             LocalHomes homes,
             NodeId me,
             StoredCopies copies,
@@ -370,10 +359,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     public void close() {
         pruning.close();
         transfers.values().forEach(IncomingReplica::close);
-        try {
+        Threads.runUntilInterrupted(() -> {
             for (IncomingReplica one : transfers.values()) one.cancel(CLOSE_TIMEOUT);
-        } catch (InterruptedException hurry) {
-            Thread.currentThread().interrupt();
-        }
+        });
     }
 }

@@ -26,11 +26,7 @@ public record OtherNodesHomeProblems(HomeRegistry registry, Views views, Nodes n
         View view = views.current();
         if (view.others().isEmpty()) return List.of();
         try {
-            Map<NodeName, Inventory> responses = nodes.all(
-                            view,
-                            TIMEOUT,
-                            node -> node.api(ReplicaService.class).inventory())
-                    .answers();
+            Map<NodeName, Inventory> responses = ClusterReplicas.inventories(nodes, view, TIMEOUT);
             List<Alert> all = new ArrayList<>(unreachableWithoutReplica(view, responses));
             responses.forEach((node, kept) -> {
                 if (!node.equals(registry.me())) all.addAll(kept.problems());

@@ -11,16 +11,10 @@ import org.carrel.domain.user.Owner;
 import org.jspecify.annotations.Nullable;
 
 /// A client for the home directory service of another node.
-public final class RemoteHomes implements HomeService {
+public record RemoteHomes(RemoteNode node) implements HomeService {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// This timeout is long because the other node's disk may be slow.
     private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(30);
-
-    private final RemoteNode node;
-
-    public RemoteHomes(RemoteNode node) {
-        this.node = node;
-    }
 
     @Override
     public HomeLocations locations() throws IOException, InterruptedException {
@@ -70,7 +64,7 @@ public final class RemoteHomes implements HomeService {
         node.call(HomeCalls.ARRIVED, HomeMessages.Line.of(user, home), TIMEOUT);
     }
 
-    private static String reasonOrDefault(@Nullable String refused) {
+    static String reasonOrDefault(@Nullable String refused) {
         return refused == null ? "the node refused the request without giving a reason" : refused;
     }
 }

@@ -6,7 +6,9 @@ import org.carrel.cluster.rpc.NodeMessages;
 import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.service.HomeMessages.OfUser;
 import org.carrel.feature.homes.service.HomeService.Answer;
+import org.carrel.feature.homes.service.ReplicaMessages.Restored;
 
 /// A client for the home directory replicas on another node.
 public record RemoteReplicas(RemoteNode node) implements ReplicaService {
@@ -44,19 +46,11 @@ public record RemoteReplicas(RemoteNode node) implements ReplicaService {
 
     @Override
     public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
-        return node.callAndDecode(
-                ReplicaCalls.RESTORE,
-                new HomeMessages.OfUser(user.value()),
-                DISK_TIMEOUT,
-                ReplicaMessages.Restored::answer);
+        return node.callAndDecode(ReplicaCalls.RESTORE, new OfUser(user.value()), DISK_TIMEOUT, Restored::answer);
     }
 
     @Override
     public Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException {
-        return node.callAndDecode(
-                ReplicaCalls.RECOVER,
-                new HomeMessages.OfUser(user.value()),
-                DISK_TIMEOUT,
-                ReplicaMessages.Restored::answer);
+        return node.callAndDecode(ReplicaCalls.RECOVER, new OfUser(user.value()), DISK_TIMEOUT, Restored::answer);
     }
 }

@@ -125,14 +125,13 @@ final class ReplicaList {
         for (StoredCopy copy : onDisk) {
             replicas.remove(copy.user());
             boolean isEmpty = copy.content() == StoredCopy.Content.EMPTY;
-            if (copy.exists())
-                copy.label()
-                        .transfer()
-                        .map(last -> new Replica(copy.user(), last.from(), last.at(), last.missing()))
-                        .or(() -> Optional.ofNullable(before.get(copy.user())))
-                        .ifPresent(it -> replicas.put(
-                                it.user(),
-                                new Replica(it.user(), it.home(), it.at(), it.missing(), copy.label(), isEmpty)));
+            if (!copy.exists()) continue;
+            copy.label()
+                    .transfer()
+                    .map(last -> new Replica(copy.user(), last.from(), last.at(), last.missing()))
+                    .or(() -> Optional.ofNullable(before.get(copy.user())))
+                    .map(it -> new Replica(it.user(), it.home(), it.at(), it.missing(), copy.label(), isEmpty))
+                    .ifPresent(it -> replicas.put(it.user(), it));
         }
         if (!replicas.equals(before)) writeIfPossible();
     }

@@ -155,8 +155,7 @@ public final class ReplicaMessages {
 
         Answer<ReplicaService.Replica> answer() {
             return replica == null
-                    ? new Answer.Refused<>(
-                            refused == null ? "the node refused the request without giving a reason" : refused)
+                    ? new Answer.Refused<>(RemoteHomes.reasonOrDefault(refused))
                     : new Answer.Done<>(replica.replica());
         }
     }

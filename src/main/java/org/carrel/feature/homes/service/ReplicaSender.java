@@ -8,7 +8,6 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.feature.homes.service.ReplicaService.Offer;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.slf4j.Logger;
@@ -31,17 +30,10 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
     }
 
     private void transfer(StoredCopy copy, Offer offer, ReplicaService to) throws IOException, InterruptedException {
-        switch (to.receive(offer, me)) {
-            case Answer.Refused<String>(var reason) -> throw new IOException(reason);
-            case Answer.Done<String>(var transfer) -> relay(copy, offer.user(), to, transfer);
-        }
-    }
-
-    private void relay(StoredCopy copy, Owner user, ReplicaService to, String transfer)
-            throws IOException, InterruptedException {
+        String transfer = to.receive(offer, me).orElseThrow(IOException::new);
         BytePipe outgoing = new BytePipe();
         BytePipe incoming = new BytePipe();
-        Thread server = Threads.start("replica-serve", () -> serve(copy, user, incoming, outgoing));
+        Thread server = Threads.start("replica-serve", () -> serve(copy, offer.user(), incoming, outgoing));
         try (outgoing;
                 incoming) {
             Threads.start("replica-write", () -> write(to, transfer, outgoing));

@@ -39,9 +39,7 @@ final class ReplicaSurvey {
     }
 
     void refresh(View view, Instant now) throws InterruptedException {
-        Map<NodeName, Inventory> answers = new HashMap<>(
-                nodes.all(view, TIMEOUT, node -> node.api(ReplicaService.class).inventory())
-                        .answers());
+        Map<NodeName, Inventory> answers = new HashMap<>(ClusterReplicas.inventories(nodes, view, TIMEOUT));
         answers.remove(me);
         answers.forEach((node, kept) -> {
             Map<Owner, Replica> replicas = new HashMap<>();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.feature.homes.service.ReplicaService.Returned;
 import org.carrel.web.api.HomeReplicaInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,9 @@ public record HomeInfo(
     }
 
     /// @param unreachableSince empty if the home node is reachable
-    public HomeInfo with(Optional<Instant> unreachableSince, List<HomeReplicaInfo> replicas) {
+    /// @param returned the files that were recovered from a former home node
+    public HomeInfo with(
+            Optional<Instant> unreachableSince, List<HomeReplicaInfo> replicas, Optional<Returned> returned) {
         return new HomeInfo(
                 user,
                 node,
@@ -51,24 +54,7 @@ public record HomeInfo(
                 moveSince,
                 unreachableSince.orElse(null),
                 List.copyOf(replicas),
-                returnedFrom,
-                returnedIn);
-    }
-
-    /// @param folder the folder in the home directory that contains the files recovered from the former home node
-    public HomeInfo returned(String from, String folder) {
-        return new HomeInfo(
-                user,
-                node,
-                moveFrom,
-                moveTo,
-                moveState,
-                moveBytes,
-                moveProblem,
-                moveSince,
-                silentSince,
-                replicas,
-                from,
-                folder);
+                returned.map(it -> it.from().value()).orElse(null),
+                returned.map(Returned::folder).orElse(null));
     }
 }

@@ -113,17 +113,16 @@ public final class HomeResources {
         Replicas.Listing copies = replicas.all();
         return ApiCall.items(localHomes.orElseThrow().locations().entries().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .map(home -> withReplicas(
-                        HomeInfo.at(
-                                home.getKey().value(), home.getValue().node().value()),
-                        copies))
+                .map(home -> HomeInfo.at(
+                        home.getKey().value(), home.getValue().node().value()))
+                .map(home -> withReplicas(home, copies))
                 .toList());
     }
 
     private Answer get(ApiCall apiCall) throws IOException, InterruptedException {
         Owner user = requireAccessibleUser(apiCall);
-        return ApiCall.json(
-                200, localHomes.isEmpty() ? HomeInfo.at(user.value(), null) : withReplicas(info(user), replicas.all()));
+        if (localHomes.isEmpty()) return ApiCall.json(200, HomeInfo.at(user.value(), null));
+        return ApiCall.json(200, withReplicas(info(user), replicas.all()));
     }
 
     private Owner requireAccessibleUser(ApiCall apiCall) throws IOException, InterruptedException {
@@ -137,11 +136,9 @@ public final class HomeResources {
     private HomeInfo withReplicas(HomeInfo home, Replicas.Listing all) {
         Owner user = Owner.parse(home.user());
         List<HomeReplicaInfo> copies = infos(all.kept().getOrDefault(user, List.of()));
-        HomeInfo whole = home.with(
-                Optional.ofNullable(home.node()).flatMap(node -> unreachableSince(new NodeName(node), copies)), copies);
-        return Optional.ofNullable(all.returned().get(user))
-                .map(one -> whole.returned(one.from().value(), one.folder()))
-                .orElse(whole);
+        Optional<Instant> since =
+                Optional.ofNullable(home.node()).flatMap(node -> unreachableSince(new NodeName(node), copies));
+        return home.with(since, copies, Optional.ofNullable(all.returned().get(user)));
     }
 
     /// Returns the time since which the node has been unreachable. If the node was removed, or became unreachable
@@ -173,21 +170,15 @@ public final class HomeResources {
     private Answer restore(ApiCall apiCall) throws IOException, InterruptedException {
         Owner user = requireAccessibleUser(apiCall);
         HomeService.Answer<Replicas.LocatedReplica> answer = replicas.restore(user);
-        audit.note(Entry.of(
-                        EventType.HOME_RESTORE,
-                        apiCall.caller().user(),
-                        answer instanceof HomeService.Answer.Refused<Replicas.LocatedReplica>(var reason)
-                                ? reason
-                                : Entry.OK)
-                .with("owner", user)
-                .withRequest(apiCall.head()));
-        return switch (answer) {
-            case HomeService.Answer.Refused<Replicas.LocatedReplica>(var reason) -> throw apiCall.refuse(409, reason);
-            case HomeService.Answer.Done<Replicas.LocatedReplica>(var kept) ->
-                ApiCall.json(
-                        200,
-                        HomeInfo.at(user.value(), kept.node().value()).with(Optional.empty(), infos(List.of(kept))));
-        };
+        audit.note(auditEntry(apiCall, EventType.HOME_RESTORE, user, answer).withRequest(apiCall.head()));
+        Replicas.LocatedReplica kept = answer.orElseThrow(reason -> apiCall.refuse(409, reason));
+        HomeInfo home = HomeInfo.at(user.value(), kept.node().value());
+        return ApiCall.json(200, home.with(Optional.empty(), infos(List.of(kept)), Optional.empty()));
+    }
+
+    private static Entry auditEntry(ApiCall apiCall, EventType type, Owner user, HomeService.Answer<?> answer) {
+        String outcome = answer instanceof HomeService.Answer.Refused<?>(var reason) ? reason : Entry.OK;
+        return Entry.of(type, apiCall.caller().user(), outcome).with("owner", user);
     }
 
     /// Rejects unknown users with status 404. A removed user who still has a home directory counts as known.
@@ -247,22 +238,13 @@ public final class HomeResources {
                     503,
                     to + " is not responding; try again when the node is back up (" + unreachable.getMessage() + ")");
         }
-        audit.note(Entry.of(
-                        EventType.HOME_MOVE,
-                        apiCall.caller().user(),
-                        answer instanceof HomeService.Answer.Refused<Move>(var reason) ? reason : Entry.OK)
-                .with("owner", user)
+        audit.note(auditEntry(apiCall, EventType.HOME_MOVE, user, answer)
                 .with("node", to)
                 .with("files", files)
                 .withRequest(apiCall.head()));
-        return switch (answer) {
-            case HomeService.Answer.Refused<Move>(var reason) -> throw apiCall.refuse(409, reason);
-            case HomeService.Answer.Done<Move>(var move) -> {
-                trackMove(user, to);
-                yield ApiCall.json(
-                        202, info(move, move.from().map(NodeName::value).orElse(null)));
-            }
-        };
+        Move move = answer.orElseThrow(reason -> apiCall.refuse(409, reason));
+        trackMove(user, to);
+        return ApiCall.json(202, info(move, move.from().map(NodeName::value).orElse(null)));
     }
 
     private NodeName node(ApiCall apiCall, HomeMoveRequest request) {

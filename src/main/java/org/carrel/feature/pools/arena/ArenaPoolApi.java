@@ -82,6 +82,11 @@ public final class ArenaPoolApi implements RoutedHandler {
             return request.head().scheme() + "://" + request.head().authority() + "/";
         }
 
+        String purpose() throws Refused {
+            String missing = "purpose: is required; specify the name of a pool or the value of its `purpose` setting";
+            return text("purpose").orElseThrow(() -> new Refused(400, missing));
+        }
+
         Optional<UserId> user() throws Refused {
             Optional<String> name = text("userId");
             if (name.isEmpty()) return Optional.empty();
@@ -105,7 +110,7 @@ public final class ArenaPoolApi implements RoutedHandler {
 
     private Answer serve(Request request) throws IOException, InterruptedException {
         try {
-            return json(answer(request, request.principal().orElseThrow()));
+            return json(200, answer(request, request.principal().orElseThrow()));
         } catch (Refused refused) {
             return error(refused.status, String.valueOf(refused.getMessage()));
         } catch (Json.BadJson bad) {
@@ -127,14 +132,7 @@ public final class ArenaPoolApi implements RoutedHandler {
         try {
             return switch (body.path("command").asText("")) {
                 case "REQUEST_RSTUDIO" -> requestMachine(command, RSTUDIO);
-                case "REQUEST" ->
-                    requestMachine(
-                            command,
-                            command.text("purpose")
-                                    .orElseThrow(
-                                            () -> new Refused(
-                                                    400,
-                                                    "purpose: is required; specify the name of a pool or the value of its `purpose` setting")));
+                case "REQUEST" -> requestMachine(command, command.purpose());
                 case "CHECK_INSTANCES" -> machineOfUser(command);
                 case "GET_STATUS" -> status(command);
                 case "DELETE" -> delete(command);
@@ -308,11 +306,11 @@ public final class ArenaPoolApi implements RoutedHandler {
                                 slot.machine().stream().map(machine -> new LocatedMachine(pool, slot, machine))));
     }
 
-    private static Answer.Whole json(Map<String, Object> value) {
-        return Answer.json(200, Json.bytes(value)).with("Cache-Control", "no-store");
+    private static Answer.Whole json(int status, Map<String, Object> value) {
+        return Answer.json(status, Json.bytes(value)).with("Cache-Control", "no-store");
     }
 
     private static Answer.Whole error(int status, String message) {
-        return Answer.json(status, Json.bytes(Map.of("error", message))).with("Cache-Control", "no-store");
+        return json(status, Map.of("error", message));
     }
 }

@@ -68,12 +68,9 @@ final class DemoMachine implements MachineLoad {
             exchange.getRequestBody().readAllBytes();
             String user =
                     Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("X-Carrel-User"), "nobody");
-            byte[] page = PAGE.formatted(
-                            id,
-                            token.pool(),
-                            escapeHtml(user),
-                            escapeHtml(exchange.getRequestURI().toString()))
-                    .getBytes(StandardCharsets.UTF_8);
+            String target = escapeHtml(exchange.getRequestURI().toString());
+            byte[] page =
+                    PAGE.formatted(id, token.pool(), escapeHtml(user), target).getBytes(StandardCharsets.UTF_8);
             boolean head = exchange.getRequestMethod().equals("HEAD");
             exchange.getResponseHeaders().set("Content-Type", "text/html; charset=utf-8");
             exchange.sendResponseHeaders(200, head ? -1 : page.length);
@@ -99,20 +96,13 @@ final class DemoMachine implements MachineLoad {
 
     synchronized Found found() {
         boolean on = ended.isEmpty();
+        Optional<InetSocketAddress> webAddress = on ? Optional.of(web.getAddress()) : Optional.empty();
+        Optional<URI> url = webAddress.map(address -> URI.create("http://127.0.0.1:" + address.getPort()));
         return new Found(
                 new RentedMachine(token, status(), launchedAt, ended, notes, false),
-                new MachineDetails(
-                        id,
-                        "demo",
-                        launchedAt,
-                        on
-                                ? Optional.of(URI.create(
-                                        "http://127.0.0.1:" + web.getAddress().getPort()))
-                                : Optional.empty(),
-                        Optional.empty(),
-                        Map.of("Purpose", "RStudio")),
+                new MachineDetails(id, "demo", launchedAt, url, Optional.empty(), Map.of("Purpose", "RStudio")),
                 on ? Optional.of(agent.address()) : Optional.empty(),
-                on ? Optional.of(web.getAddress()) : Optional.empty(),
+                webAddress,
                 Optional.empty(),
                 Optional.empty());
     }

@@ -1,5 +1,6 @@
 package org.carrel.feature.pools.engine;
 
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Map;
@@ -15,5 +16,11 @@ public record MachineDetails(
         String id, String type, Instant began, Optional<URI> web, Optional<String> key, Map<String, String> tags) {
     public MachineDetails {
         tags = Map.copyOf(tags);
+    }
+
+    /// Returns the HTTP URL of a path on a machine.
+    public static URI uri(InetSocketAddress machine, String path) {
+        String host = machine.getAddress().getHostAddress();
+        return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + machine.getPort() + path);
     }
 }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import org.carrel.base.file.AtomicFile;
-import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.Ownership;
 import org.carrel.feature.pools.model.OwnershipRecord;
 import org.carrel.feature.pools.service.MachineAgentProtocol;
@@ -37,14 +36,8 @@ public final class OwnershipFile {
     Optional<State> read() throws IOException {
         if (Files.notExists(file)) return Optional.empty();
         Line line = JSON.readValue(file.toFile(), Line.class);
-        Ownership whose = switch (line.whose()) {
-            case "preparing" -> new Ownership.Preparing();
-            case "free" -> new Ownership.Free();
-            case "held" -> new Ownership.Held(new UserId(String.valueOf(line.user())));
-            case "resting" -> new Ownership.Resting();
-            case "retired" -> new Ownership.Retired();
-            default -> throw new IOException(file + " is damaged");
-        };
+        Ownership whose = MachineAgentProtocol.ownership(line.whose(), line.user())
+                .orElseThrow(() -> new IOException(file + " is damaged"));
         return Optional.of(
                 new State(line.boot(), new OwnershipRecord(line.epoch(), whose), Instant.parse(line.since())));
     }

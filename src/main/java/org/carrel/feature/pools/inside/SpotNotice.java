@@ -8,17 +8,11 @@ import java.nio.charset.StandardCharsets;
 
 /// Checks whether EC2 is about to reclaim this Spot Instance, which EC2 announces about two minutes in advance. Source:
 /// EC2 user guide, "Spot Instance interruption notices", which recommends polling every five seconds.
-public final class SpotNotice {
+/// @param metadata the URL of the instance metadata service
+public record SpotNotice(URI metadata) {
     public static final URI EC2 = URI.create("http://169.254.169.254");
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int MAX_TOKEN_BYTES = 1_024;
-
-    private final URI metadata;
-
-    /// @param metadata the URL of the instance metadata service
-    public SpotNotice(URI metadata) {
-        this.metadata = metadata;
-    }
 
     /// Returns whether a notice has been issued, or false if the metadata service does not respond.
     public boolean isIssued() {

@@ -47,10 +47,8 @@ public record LegacyPoolOverrides(
             try {
                 Size size =
                         new Size(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)), parts.group(4));
-                return Optional.of(new Choice(
-                        size,
-                        parts.group(3) != null,
-                        Instant.parse(parts.group(5)).toEpochMilli()));
+                long at = Instant.parse(parts.group(5)).toEpochMilli();
+                return Optional.of(new Choice(size, parts.group(3) != null, at));
             } catch (DateTimeException | ArithmeticException _) {
                 return Optional.empty();
             }
@@ -91,11 +89,8 @@ public record LegacyPoolOverrides(
 
     private void send(PoolRules pool) throws IOException {
         PoolOverride override = overrideOf(pool.name());
-        String text = new Choice(
-                        override.sizeFor(pool),
-                        override.draining(),
-                        override.changes().of(PoolOverride.CHOICE))
-                .text();
+        long count = override.changes().of(PoolOverride.CHOICE);
+        String text = new Choice(override.sizeFor(pool), override.draining(), count).text();
         own.change(Metadata.Change.set(PREFIX + pool.name(), text + SIGNED + key.sign(message(pool.name(), text))));
     }
 

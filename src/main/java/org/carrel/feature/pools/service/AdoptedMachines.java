@@ -52,12 +52,9 @@ final class AdoptedMachines {
     /// Returns whether it is time for the next refresh. Only one thread at a time may call this method.
     boolean isDue() {
         Instant now = time.instant();
-        if (lastRefresh.equals(Instant.MIN)
-                || !lastRefresh.plus(REFRESH_INTERVAL).isAfter(now)) {
-            lastRefresh = now;
-            return true;
-        }
-        return false;
+        if (lastRefresh.plus(REFRESH_INTERVAL).isAfter(now)) return false;
+        lastRefresh = now;
+        return true;
     }
 
     /// Lists the machines and terminates the idle ones. This method blocks.

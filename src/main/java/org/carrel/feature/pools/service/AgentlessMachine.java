@@ -16,14 +16,7 @@ import org.carrel.feature.pools.model.PoolEvent;
 /// Responds to commands on behalf of machines that do not run the Carrel agent. Such a machine is launched for one
 /// user, and is assigned as soon as its web server responds. Idle time is derived from gateway traffic, so a
 /// computation that causes no traffic is not detected.
-final class AgentlessMachine implements MachineAgent {
-    private final MachineActivity lastUses;
-    private final InstantSource time;
-
-    AgentlessMachine(MachineActivity lastUses, InstantSource time) {
-        this.lastUses = lastUses;
-        this.time = time;
-    }
+record AgentlessMachine(MachineActivity lastUses, InstantSource time) implements MachineAgent {
 
     @Override
     public PoolEvent send(Found machine, long epoch, MachineOrder machineOrder) {

@@ -54,16 +54,10 @@ public final class MachineAgentProtocol {
                 case MachineOrder.Query() -> new OrderRequest(to.text(), now, epoch, "ask", null, 0, false, since);
                 case MachineOrder.Claim(var user) ->
                     new OrderRequest(to.text(), now, epoch, "claim", user.value(), 0, false, since);
-                case MachineOrder.Retire(var holder, var unused, var rests) ->
-                    new OrderRequest(
-                            to.text(),
-                            now,
-                            epoch,
-                            "retire",
-                            holder.map(UserId::value).orElse(null),
-                            unused.toSeconds(),
-                            rests,
-                            since);
+                case MachineOrder.Retire(var holder, var unused, var rests) -> {
+                    String user = holder.map(UserId::value).orElse(null);
+                    yield new OrderRequest(to.text(), now, epoch, "retire", user, unused.toSeconds(), rests, since);
+                }
             };
         }
 
@@ -98,14 +92,8 @@ public final class MachineAgentProtocol {
 
         /// @throws IllegalArgumentException if the ownership state is unknown
         Ownership decode() {
-            return switch (String.valueOf(whose)) {
-                case "preparing" -> new Ownership.Preparing();
-                case "free" -> new Ownership.Free();
-                case "held" -> new Ownership.Held(new UserId(String.valueOf(user)));
-                case "resting" -> new Ownership.Resting();
-                case "retired" -> new Ownership.Retired();
-                default -> throw new IllegalArgumentException("unknown response from the machine's agent");
-            };
+            return ownership(String.valueOf(whose), user)
+                    .orElseThrow(() -> new IllegalArgumentException("unknown response from the machine's agent"));
         }
     }
 
@@ -131,6 +119,18 @@ public final class MachineAgentProtocol {
         }
     }
 
+    /// Parses a result of `word`, and returns empty if the state is unknown.
+    public static Optional<Ownership> ownership(String word, @Nullable String user) {
+        return switch (word) {
+            case "preparing" -> Optional.of(new Ownership.Preparing());
+            case "free" -> Optional.of(new Ownership.Free());
+            case "held" -> Optional.of(new Ownership.Held(new UserId(String.valueOf(user))));
+            case "resting" -> Optional.of(new Ownership.Resting());
+            case "retired" -> Optional.of(new Ownership.Retired());
+            default -> Optional.empty();
+        };
+    }
+
     public static String word(Ownership whose) {
         return switch (whose) {
             case Ownership.Preparing() -> "preparing";
@@ -141,13 +141,8 @@ public final class MachineAgentProtocol {
         };
     }
 
-    public static byte[] bytes(Object message) {
-        try {
-            return JSON.writeValueAsBytes(message);
-        } catch (IOException impossible) {
-            // Records of strings and numbers can always be serialized.
-            throw new IllegalStateException(impossible);
-        }
+    public static byte[] bytes(Object message) throws IOException {
+        return JSON.writeValueAsBytes(message);
     }
 
     /// @throws IOException if the bytes are not valid JSON for the type

@@ -72,26 +72,17 @@ public final class ManagedPools implements Pools, AutoCloseable {
         this.poolOverrides = poolOverrides;
         this.time = time;
         for (PoolDefinition definition : definitions) {
+            PoolRules rules = definition.rules();
             MachineActivity uses = new MachineActivity();
-            MachineAgent agent = switch (definition.rules().binding()) {
+            MachineAgent agent = switch (rules.binding()) {
                 case BY_CLAIM -> new RemoteMachineAgent(key, uses, time);
                 case AT_LAUNCH -> new AgentlessMachine(uses, time);
             };
-            AdoptedMachines inherited = new AdoptedMachines(
-                    definition.engine(), uses, definition.rules().idle(), time);
-            String name = definition.rules().name();
-            PoolController manager = new PoolController(
-                    new PoolController.Parts(
-                            definition.rules(),
-                            definition.type(),
-                            definition.engine(),
-                            agent,
-                            inherited,
-                            uses,
-                            runs,
-                            time),
-                    months.getOrDefault(name, List.of()));
-            pools.put(name, new Managed(definition.rules(), definition.purpose(), manager, inherited, uses));
+            AdoptedMachines inherited = new AdoptedMachines(definition.engine(), uses, rules.idle(), time);
+            PoolController.Parts parts = new PoolController.Parts(
+                    rules, definition.type(), definition.engine(), agent, inherited, uses, runs, time);
+            PoolController manager = new PoolController(parts, months.getOrDefault(rules.name(), List.of()));
+            pools.put(rules.name(), new Managed(rules, definition.purpose(), manager, inherited, uses));
         }
     }
 
@@ -181,14 +172,10 @@ public final class ManagedPools implements Pools, AutoCloseable {
 
     private static PoolPlan plan(PoolController manager) {
         PoolPlan plan = manager.snapshot().state().plan();
-        return manager.listFailure()
-                .map(reason -> new PoolPlan(
-                        plan.warm(),
-                        plan.because(),
-                        plan.free(),
-                        plan.coming(),
-                        Optional.of("could not list the cloud provider's machines: " + reason)))
-                .orElse(plan);
+        Optional<String> failure =
+                manager.listFailure().map(reason -> "could not list the cloud provider's machines: " + reason);
+        if (failure.isEmpty()) return plan;
+        return new PoolPlan(plan.warm(), plan.because(), plan.free(), plan.coming(), failure);
     }
 
     private static Place place(PoolController.Snapshot snapshot, Slot slot) {

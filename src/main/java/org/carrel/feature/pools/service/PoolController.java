@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.base.Threads;
 import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine;
@@ -88,7 +89,7 @@ final class PoolController implements AutoCloseable {
         Instant now = parts.time().instant();
         PoolState state = PoolState.initial(parts.rules(), now.getEpochSecond(), month);
         this.snapshot = new Snapshot(parts.rules(), state, Map.of(), false);
-        threads.submit(this::run);
+        threads.submit(Threads.untilInterrupted(this::run));
     }
 
     Snapshot snapshot() {
@@ -105,20 +106,16 @@ final class PoolController implements AutoCloseable {
         return pendingTasks.get() > 0;
     }
 
-    private void run() {
-        try {
-            while (true) {
-                Runnable next = mailbox.take();
-                try {
-                    next.run();
-                } catch (RuntimeException broken) {
-                    log.error("unexpected error in the pool manager pool={}", name(), broken);
-                } finally {
-                    pendingTasks.decrementAndGet();
-                }
+    private void run() throws InterruptedException {
+        while (true) {
+            Runnable next = mailbox.take();
+            try {
+                next.run();
+            } catch (RuntimeException broken) {
+                log.error("unexpected error in the pool manager pool={}", name(), broken);
+            } finally {
+                pendingTasks.decrementAndGet();
             }
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -194,13 +191,8 @@ final class PoolController implements AutoCloseable {
     /// Reports the slots to the ledger, which counts the hours that machines spend booting, waiting and assigned.
     private void reportToLedger() {
         long hour = snapshot.rules().cost().hour();
-        parts.runs()
-                .recordSlots(
-                        name(),
-                        snapshot.state().observations(),
-                        parts.type(),
-                        hour,
-                        parts.time().instant());
+        Instant now = parts.time().instant();
+        parts.runs().recordSlots(name(), snapshot.state().observations(), parts.type(), hour, now);
     }
 
     /// Restarts with a newer manager's epoch. Agents obey only the latest epoch, and managers with the same epoch
@@ -254,13 +246,11 @@ final class PoolController implements AutoCloseable {
     /// for its whole life.
     private Optional<SlotToken> launchedFor(UserId user) {
         if (snapshot.rules().binding() != PoolRules.Binding.AT_LAUNCH) return Optional.empty();
-        return snapshot.state().slots().stream()
-                .map(Slot::state)
-                .filter(state -> state instanceof SlotState.Booting booting
-                        && booting.bound().filter(user::equals).isPresent())
-                .map(state -> ((SlotState.Booting) state).token())
-                .filter(snapshot.machines()::containsKey)
-                .findFirst();
+        for (SlotState state : states(snapshot.state()))
+            if (state instanceof SlotState.Booting booting
+                    && booting.bound().equals(Optional.of(user))
+                    && snapshot.machines().containsKey(booting.token())) return Optional.of(booting.token());
+        return Optional.empty();
     }
 
     /// Returns whether the user's machine is being claimed or launched, or might be one that has not responded to
@@ -368,10 +358,9 @@ final class PoolController implements AutoCloseable {
                         token);
             case PoolEffect.RecordWait wait ->
                 parts.runs().recordWait(name(), wait.user(), wait.since(), wait.until(), wait.given(), parts.type());
-            case PoolEffect.RecordRun(var run) -> {
+            case PoolEffect.RecordRun(var run) ->
                 parts.runs()
                         .recordRun(run, parts.type(), snapshot.rules().cost().hour());
-            }
         }
     }
 

@@ -100,7 +100,8 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
             OptionalLong unlistedSince,
             long at) {}
 
-    private PoolMachineAdmission(Admission sessions, Pools pools, ProxyRules rules, Duration startupGrace) {
+    /// @param startupGrace the startup period to use instead of `STARTUP_GRACE`
+    PoolMachineAdmission(Admission sessions, Pools pools, ProxyRules rules, Duration startupGrace) {
         this.startupGrace = startupGrace.toNanos();
         this.sessions = sessions;
         this.pools = pools;
@@ -112,11 +113,6 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
     /// @param rules the rules for rewriting requests to machines
     public static PoolMachineAdmission open(Admission sessions, Pools pools, ProxyRules rules) {
         return new PoolMachineAdmission(sessions, pools, rules, STARTUP_GRACE);
-    }
-
-    /// @param startupGrace the startup period to use instead of `STARTUP_GRACE`
-    static PoolMachineAdmission open(Admission sessions, Pools pools, ProxyRules rules, Duration startupGrace) {
-        return new PoolMachineAdmission(sessions, pools, rules, startupGrace);
     }
 
     @Override
@@ -150,9 +146,8 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
     @Override
     public boolean isAssignedTo(SessionId machine, Owner user) throws InterruptedException {
         try {
-            return Optional.ofNullable(find(machine))
-                    .filter(it -> it.user().equals(user))
-                    .isPresent();
+            Machine found = find(machine);
+            return found != null && found.user().equals(user);
         } catch (IOException failure) {
             return false;
         }

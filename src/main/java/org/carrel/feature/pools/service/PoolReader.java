@@ -120,19 +120,10 @@ public final class PoolReader {
                 "lag", EngineGuarantees.MIN_LAG, EngineGuarantees.MAX_LAG, EngineGuarantees.EC2.lag()));
         section.rejectUnknownKeys();
         try {
-            return Optional.of(new PoolSettings(
-                    new PoolRules(
-                            name,
-                            max,
-                            minFree,
-                            stopped,
-                            agent.isPresent() ? Binding.BY_CLAIM : Binding.AT_LAUNCH,
-                            calendar,
-                            PoolRules.Pace.DEFAULT,
-                            cost,
-                            idle,
-                            engine),
-                    rental));
+            Binding binding = agent.isPresent() ? Binding.BY_CLAIM : Binding.AT_LAUNCH;
+            PoolRules rules = new PoolRules(
+                    name, max, minFree, stopped, binding, calendar, PoolRules.Pace.DEFAULT, cost, idle, engine);
+            return Optional.of(new PoolSettings(rules, rental, false));
         } catch (IllegalArgumentException alreadyReported) {
             return Optional.empty();
         }

@@ -11,10 +11,6 @@ public record PoolSettings(PoolRules rules, MachineTemplate rental, boolean demo
     /// The pools that this node manages.
     public static final SettingsSection<List<PoolSettings>> SECTION = new PoolsSection();
 
-    PoolSettings(PoolRules rules, MachineTemplate rental) {
-        this(rules, rental, false);
-    }
-
     public String name() {
         return rules.name();
     }

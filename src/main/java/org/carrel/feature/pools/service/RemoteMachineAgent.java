@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,18 +19,7 @@ import org.carrel.feature.pools.service.MachineAgentProtocol.OrderResponse;
 /// Sends commands to the agent on a pool machine, at the address that the cloud provider reports. Requests are signed
 /// and use plain HTTP, because they contain no secrets. A machine that has reused another machine's address rejects
 /// commands that are not addressed to it.
-final class RemoteMachineAgent implements MachineAgent {
-    private static final int TIMEOUT_MILLIS = 5_000;
-
-    private final OrderKey key;
-    private final MachineActivity lastUses;
-    private final InstantSource time;
-
-    RemoteMachineAgent(OrderKey key, MachineActivity lastUses, InstantSource time) {
-        this.key = key;
-        this.lastUses = lastUses;
-        this.time = time;
-    }
+record RemoteMachineAgent(OrderKey key, MachineActivity lastUses, InstantSource time) implements MachineAgent {
 
     @Override
     public PoolEvent send(Found machine, long epoch, MachineOrder machineOrder) {
@@ -58,11 +45,8 @@ final class RemoteMachineAgent implements MachineAgent {
 
     /// @return the response, or empty if the agent rejected the command
     private Optional<OrderResponse> post(InetSocketAddress agent, byte[] machineOrder) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) uri(agent).toURL().openConnection(Proxy.NO_PROXY);
+        HttpURLConnection connection = WebServerProbe.connect(agent, MachineAgentProtocol.PATH);
         try {
-            connection.setInstanceFollowRedirects(false);
-            connection.setConnectTimeout(TIMEOUT_MILLIS);
-            connection.setReadTimeout(TIMEOUT_MILLIS);
             connection.setRequestMethod("POST");
             connection.setDoOutput(true);
             connection.setFixedLengthStreamingMode(machineOrder.length);
@@ -80,11 +64,5 @@ final class RemoteMachineAgent implements MachineAgent {
         } finally {
             connection.disconnect();
         }
-    }
-
-    private static URI uri(InetSocketAddress agent) {
-        String host = agent.getAddress().getHostAddress();
-        String bracketed = host.indexOf(':') < 0 ? host : "[" + host + "]";
-        return URI.create("http://" + bracketed + ":" + agent.getPort() + MachineAgentProtocol.PATH);
     }
 }

@@ -13,17 +13,11 @@ import org.carrel.feature.pools.service.PoolMessages.Response;
 import org.jspecify.annotations.Nullable;
 
 /// A client for the pools that another node manages.
-public final class RemotePools implements Pools {
+public record RemotePools(RemoteNode node) implements Pools {
     /// This timeout is long because the other node may have to rediscover a machine first.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
     /// This timeout is short because listing all pools waits for every node that manages a pool.
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
-
-    private final RemoteNode node;
-
-    public RemotePools(RemoteNode node) {
-        this.node = node;
-    }
 
     private Response send(Request request) throws IOException, InterruptedException {
         return PoolMessages.read(
@@ -37,10 +31,8 @@ public final class RemotePools implements Pools {
 
     @Override
     public Listing all() throws IOException, InterruptedException {
-        return new Listing(
-                requirePresent(send(new Request(Operation.ALL, null, null, null, null, false))
-                        .pools()),
-                List.of());
+        Response response = send(new Request(Operation.ALL, null, null, null, null, false));
+        return new Listing(requirePresent(response.pools()), List.of());
     }
 
     @Override

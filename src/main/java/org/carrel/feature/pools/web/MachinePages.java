@@ -63,13 +63,9 @@ public record MachinePages(PageResponses responses, PortalLinks links, Pools poo
 
     private Answer queuePage(Request request, MachineApp app, UserId user, int position, String reason) {
         String resource = MachineResources.MACHINES + "/" + app.id();
-        NoticeFacts.QueueStatus waits = new NoticeFacts.QueueStatus(
-                position,
-                null,
-                resource + "/events",
-                null,
-                resource.substring(ApiProtocol.ROOT.length()),
-                user.value());
+        String relativePath = resource.substring(ApiProtocol.ROOT.length());
+        NoticeFacts.QueueStatus waits =
+                new NoticeFacts.QueueStatus(position, null, resource + "/events", null, relativePath, user.value());
         return responses
                 .queuePage(request, MachineApp.KIND, reason, RETRY_INTERVAL.toSeconds(), waits)
                 .with("Retry-After", Long.toString(RETRY_INTERVAL.toSeconds()));

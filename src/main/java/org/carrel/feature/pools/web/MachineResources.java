@@ -76,13 +76,11 @@ public record MachineResources(Pools pools, AppCatalog appCatalog, Audit audit, 
         if (apps.isEmpty()) return ApiCall.items(List.<MachineInfo>of());
         try {
             List<Pools.Pool> all = pools.all().pools();
+            String origin = apiCall.head().scheme() + "://" + apiCall.head().authority();
             return ApiCall.items(apps.stream()
                     .flatMap(app -> addresses(all, app.pool(), apiCall.caller().person())
                             .limit(1)
-                            .map(path -> new MachineInfo(
-                                    app.id().value(),
-                                    apiCall.head().scheme() + "://"
-                                            + apiCall.head().authority() + path + "/")))
+                            .map(path -> new MachineInfo(app.id().value(), origin + path + "/")))
                     .toList());
         } catch (IOException unreachable) {
             throw poolUnavailable(apiCall);

@@ -9,6 +9,7 @@ import org.carrel.feature.pools.model.SlotState;
 import org.carrel.feature.pools.service.Pools.Listing;
 import org.carrel.feature.pools.service.Pools.Place;
 import org.carrel.feature.pools.service.Pools.Pool;
+import org.jspecify.annotations.Nullable;
 
 /// Converts pools into their REST representation.
 final class PoolMapper {
@@ -33,12 +34,8 @@ final class PoolMapper {
                 pool.rules().name(),
                 pool.minFree(),
                 pool.rules().max(),
-                (int) pool.slots().stream()
-                        .filter(slot -> slot.state() instanceof SlotState.Ready)
-                        .count(),
-                (int) pool.slots().stream()
-                        .filter(slot -> slot.state() instanceof SlotState.Assigned)
-                        .count(),
+                count(pool, SlotState.Ready.class),
+                count(pool, SlotState.Assigned.class),
                 pool.plan().sentence(),
                 pool.draining(),
                 toCurrencyUnits(pool.spent()),
@@ -46,54 +43,45 @@ final class PoolMapper {
                 pool.slots().stream().map(PoolMapper::info).toList());
     }
 
+    private static int count(Pool pool, Class<? extends SlotState> state) {
+        return (int) pool.slots().stream()
+                .map(Place::state)
+                .filter(state::isInstance)
+                .count();
+    }
+
     private static double toCurrencyUnits(long millionths) {
         return millionths / 1e6;
     }
 
-    /// The details of a slot's state, other than the name of the state.
-    private record StateDetails(Optional<Instant> since, Optional<UserId> user, Optional<String> reason) {
-        static final StateDetails NOTHING = new StateDetails(Optional.empty(), Optional.empty(), Optional.empty());
-
-        static StateDetails of(Instant since, Optional<UserId> user) {
-            return new StateDetails(Optional.of(since), user, Optional.empty());
-        }
+    private static SlotInfo info(Place place) {
+        return switch (place.state()) {
+            case SlotState.Empty _, SlotState.Stopped _ -> info(place, null, Optional.empty(), null);
+            case SlotState.Launching launching -> info(place, launching.since(), launching.bound(), null);
+            case SlotState.Booting booting -> {
+                String notOurs = place.machine().isPresent() ? FOREIGN_MACHINE_MESSAGE : BLOCKED_SLOT_MESSAGE;
+                yield info(place, booting.since(), booting.bound(), booting.isOurs() ? null : notOurs);
+            }
+            case SlotState.Ready ready -> info(place, ready.since(), Optional.empty(), null);
+            case SlotState.Offered offered -> info(place, offered.since(), Optional.of(offered.to()), null);
+            case SlotState.Assigned assigned -> {
+                String reason = assigned.verdict().reason();
+                yield info(place, assigned.since(), Optional.of(assigned.user()), reason.isEmpty() ? null : reason);
+            }
+            case SlotState.Draining draining -> info(place, draining.since(), draining.user(), draining.why());
+            case SlotState.Terminating terminating -> info(place, null, Optional.empty(), terminating.why());
+        };
     }
 
-    private static SlotInfo info(Place place) {
-        StateDetails details = detailsOf(place.state(), place.machine().isPresent());
+    private static SlotInfo info(Place place, @Nullable Instant since, Optional<UserId> user, @Nullable String reason) {
         return new SlotInfo(
                 place.number(),
                 place.state().word(),
-                details.since().orElse(null),
-                details.user().map(UserId::value).orElse(null),
-                details.reason().orElse(null),
+                since,
+                user.map(UserId::value).orElse(null),
+                reason,
                 place.machine().map(MachineDetails::id).orElse(null),
                 place.machine().map(MachineDetails::type).orElse(null),
                 place.machine().map(MachineDetails::began).orElse(null));
-    }
-
-    private static StateDetails detailsOf(SlotState state, boolean isListed) {
-        return switch (state) {
-            case SlotState.Empty _, SlotState.Stopped _ -> StateDetails.NOTHING;
-            case SlotState.Launching launching -> StateDetails.of(launching.since(), launching.bound());
-            case SlotState.Booting booting ->
-                new StateDetails(
-                        Optional.of(booting.since()),
-                        booting.bound(),
-                        booting.isOurs()
-                                ? Optional.empty()
-                                : Optional.of(isListed ? FOREIGN_MACHINE_MESSAGE : BLOCKED_SLOT_MESSAGE));
-            case SlotState.Ready ready -> StateDetails.of(ready.since(), Optional.empty());
-            case SlotState.Offered offered -> StateDetails.of(offered.since(), Optional.of(offered.to()));
-            case SlotState.Assigned assigned ->
-                new StateDetails(
-                        Optional.of(assigned.since()),
-                        Optional.of(assigned.user()),
-                        Optional.of(assigned.verdict().reason()).filter(reason -> !reason.isEmpty()));
-            case SlotState.Draining draining ->
-                new StateDetails(Optional.of(draining.since()), draining.user(), Optional.of(draining.why()));
-            case SlotState.Terminating terminating ->
-                new StateDetails(Optional.empty(), Optional.empty(), Optional.of(terminating.why()));
-        };
     }
 }

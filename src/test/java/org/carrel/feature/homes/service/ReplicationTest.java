@@ -158,6 +158,7 @@ class ReplicationTest {
                 slow,
                 second.disk.resolve("home"),
                 HomeClusterFixture.LIMITS,
+                DiskReserve.of(second.disk.resolve("home"), HomeClusterFixture.LIMITS.freePercent()),
                 second.board,
                 lab.clock));
         clicks.add(service.get().restore(ADA));

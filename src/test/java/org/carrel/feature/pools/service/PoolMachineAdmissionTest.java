@@ -82,7 +82,7 @@ class PoolMachineAdmissionTest {
         pools.booting = true;
         String machine = assignMachine(pools);
         try (PoolMachineAdmission gate =
-                PoolMachineAdmission.open(_ -> new Verdict.Absent(), pools, RULES, Duration.ZERO)) {
+                new PoolMachineAdmission(_ -> new Verdict.Absent(), pools, RULES, Duration.ZERO)) {
             assertThat(gate.admit(request(machine))).isInstanceOf(Verdict.Booting.class);
             assertThat(gate.isAssignedTo(MachinePath.of(machine, ADA).session(), ADA))
                     .as("so that the hand-over leads there")

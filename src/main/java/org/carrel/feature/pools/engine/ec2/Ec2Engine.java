@@ -2,7 +2,6 @@ package org.carrel.feature.pools.engine.ec2;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -233,15 +232,7 @@ public final class Ec2Engine implements MachineEngine {
                         template.isSpot() ? ShutdownBehavior.TERMINATE : ShutdownBehavior.STOP)
                 // Require IMDSv2, because a forged request (SSRF) cannot include its token header.
                 .metadataOptions(it -> it.httpTokens(HttpTokensState.REQUIRED))
-                .tagSpecifications(List.of(
-                        TagSpecification.builder()
-                                .resourceType(ResourceType.INSTANCE)
-                                .tags(tags)
-                                .build(),
-                        TagSpecification.builder()
-                                .resourceType(ResourceType.VOLUME)
-                                .tags(tags)
-                                .build()));
+                .tagSpecifications(tagged(ResourceType.INSTANCE, tags), tagged(ResourceType.VOLUME, tags));
         // The legacy service's machines run R in a container that has access to the instance role.
         if (template.inherits())
             run.metadataOptions(
@@ -268,6 +259,10 @@ public final class Ec2Engine implements MachineEngine {
         return tags.entrySet().stream()
                 .map(entry -> tag(entry.getKey(), entry.getValue()))
                 .toList();
+    }
+
+    private static TagSpecification tagged(ResourceType type, List<Tag> tags) {
+        return TagSpecification.builder().resourceType(type).tags(tags).build();
     }
 
     private static Tag tag(String key, String value) {
@@ -336,11 +331,6 @@ public final class Ec2Engine implements MachineEngine {
                         .map(URI::getHost)
                         .filter(host -> host.startsWith("127.") || host.equals("localhost"))
                         .isPresent();
-    }
-
-    static Optional<InetSocketAddress> socketAddress(String address, int port, Optional<String> endpoint) {
-        InetAddress literal = InetAddress.ofLiteral(address);
-        return isPlausible(literal, endpoint) ? Optional.of(new InetSocketAddress(literal, port)) : Optional.empty();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package org.carrel.feature.pools.engine.ec2;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -93,7 +93,7 @@ final class Ec2Listing {
                 instance.instanceId(),
                 instance.instanceTypeAsString(),
                 instance.launchTime(),
-                web.map(this::uri),
+                web.map(address -> MachineDetails.uri(address, "/")),
                 Optional.ofNullable(instance.keyName()),
                 tags);
         return new Found(
@@ -120,15 +120,12 @@ final class Ec2Listing {
                 : Optional.empty();
     }
 
-    private URI uri(InetSocketAddress web) {
-        String host = web.getAddress().getHostAddress();
-        return URI.create("http://" + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + web.getPort() + "/");
-    }
-
     private Optional<InetSocketAddress> socketAddress(Instance instance, int port) {
         return Optional.ofNullable(instance.privateIpAddress())
                 .filter(address -> !address.isEmpty())
-                .flatMap(address -> Ec2Engine.socketAddress(address, port, template.endpoint()));
+                .map(InetAddress::ofLiteral)
+                .filter(address -> Ec2Engine.isPlausible(address, template.endpoint()))
+                .map(address -> new InetSocketAddress(address, port));
     }
 
     static Status status(Instance instance) {
