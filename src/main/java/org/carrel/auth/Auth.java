@@ -38,14 +38,19 @@ public final class Auth {
     private final Confirmations confirmations;
     private final GroupInvitations groupInvitations;
     private final UserDirectory userDirectory;
-    private final InstantSource clock;
 
     /// @param authenticators the authenticators, in the order in which they are tried
     /// @param enrolments registers the users whom an identity provider has authenticated
     /// @param proxies reads the identities that authenticating proxies assert
     public record SignInMethods(List<Authenticator> authenticators, Enrolments enrolments, ProxyClaims proxies) {}
 
-    private Auth(
+    /// @param directory this node's authentication directory, which is created if it does not exist
+    /// @param userDirectory looks up the users of all sign-in methods
+    /// @param audit records every sign-in attempt
+    /// @param sharedKey a 32-byte key that all nodes of the cluster share, which makes a sign-in valid on every
+    ///     node
+    /// @throws IOException if a file cannot be read or written; the message says what to do
+    public Auth(
             Path directory,
             ReplicatedStore store,
             Accounts accounts,
@@ -55,10 +60,10 @@ public final class Auth {
             InstantSource clock,
             Audit audit)
             throws IOException {
+        if (!Files.isDirectory(directory)) Files.createDirectories(directory, FileModes.PRIVATE_DIRECTORY);
         Signer own = Signer.open(directory.resolve("key"));
         signer = sharedKey.map(own::withSharedKey).orElse(own);
         this.userDirectory = userDirectory;
-        this.clock = clock;
         tokens = new Tokens(store, accounts, clock);
         revocations = new Revocations(store, clock);
         groupInvitations = new GroupInvitations(store, clock);
@@ -76,26 +81,6 @@ public final class Auth {
         confirmations = new Confirmations(signer, identities, clock);
         handOver = new OriginHandover(signer, origins);
         frames = new FrameSignIn(framed, identities, handOver);
-    }
-
-    /// @param directory this node's authentication directory, which is created if it does not exist
-    /// @param userDirectory looks up the users of all sign-in methods
-    /// @param audit records every sign-in attempt
-    /// @param sharedKey a 32-byte key that all nodes of the cluster share, which makes a sign-in valid on every
-    ///     node
-    /// @throws IOException if a file cannot be read or written; the message says what to do
-    public static Auth open(
-            Path directory,
-            ReplicatedStore store,
-            Accounts accounts,
-            Optional<byte[]> sharedKey,
-            UserDirectory userDirectory,
-            SignInMethods methods,
-            InstantSource clock,
-            Audit audit)
-            throws IOException {
-        if (!Files.isDirectory(directory)) Files.createDirectories(directory, FileModes.PRIVATE_DIRECTORY);
-        return new Auth(directory, store, accounts, sharedKey, userDirectory, methods, clock, audit);
     }
 
     /// Returns the sign-in flow for users who authenticate at an external identity provider.
@@ -186,8 +171,7 @@ public final class Auth {
     /// Ends the request's sign-in on the portal and on all origins to which it was handed over. The sign-out takes
     /// effect on this node immediately, and on other nodes once it is replicated.
     public void signOut(RequestHead head) throws IOException {
-        Optional<VerifiedSignIn> proven = identities.verifyPortalCookie(head);
-        if (proven.isPresent()) revocations.revoke(proven.get().signedIn().login());
+        identities.signInId(head).ifPresent(revocations::revoke);
     }
 
     /// Ends all sign-ins of the user. If the user made this request, the request's own sign-in stays valid.

@@ -33,7 +33,7 @@ public final class Confirmations {
     /// Issues a confirmation. The caller must already have re-authenticated the user.
     /// @return empty if the browser is not signed in
     public Optional<Confirmation> issue(RequestHead head, boolean isPortalIsolated) {
-        return signInId(head).map(signInId -> issue(signInId, isPortalIsolated));
+        return identities.signInId(head).map(signInId -> issue(signInId, isPortalIsolated));
     }
 
     /// Issues a confirmation for a sign-in that a re-authentication has just created.
@@ -47,11 +47,7 @@ public final class Confirmations {
     public boolean isValid(RequestHead head, String given) {
         String[] parts = signer.verify(PURPOSE, given).orElse("").split(" ", -1);
         return parts.length == 2
-                && signInId(head).equals(Optional.of(parts[0]))
+                && identities.signInId(head).equals(Optional.of(parts[0]))
                 && clock.instant().isBefore(Instant.ofEpochSecond(Long.parseLong(parts[1])));
-    }
-
-    private Optional<String> signInId(RequestHead head) {
-        return identities.verifyPortalCookie(head).map(it -> it.signedIn().login());
     }
 }

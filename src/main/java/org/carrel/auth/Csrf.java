@@ -62,15 +62,11 @@ public final class Csrf {
 
     /// Returns the caller's CSRF token, or an empty string if the request is not authenticated by a cookie.
     public String tokenFor(RequestHead head) {
-        return identities
-                .verifyPortalCookie(head)
-                .map(it -> signer.sign(PURPOSE, it.signedIn().login()))
-                .orElse("");
+        return identities.signInId(head).map(id -> signer.sign(PURPOSE, id)).orElse("");
     }
 
     private boolean isValidToken(RequestHead head, String given) {
-        Optional<String> login =
-                identities.verifyPortalCookie(head).map(it -> it.signedIn().login());
+        Optional<String> login = identities.signInId(head);
         return login.isPresent() && signer.verify(PURPOSE, given).equals(login);
     }
 

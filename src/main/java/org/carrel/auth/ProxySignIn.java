@@ -77,14 +77,12 @@ public final class ProxySignIn {
         if (before.isPresent()) revocations.revoke(before.get());
         Optional<Claims> claims = proxies.of(head).map(AssertedIdentity::claims);
         if (claims.isEmpty()) return Optional.empty();
+        Optional<String> mark = claims.map(ProviderSession::mark);
         return Optional.of(
                 switch (signIn.acceptClaims(claims.get(), Optional.empty(), head)) {
                     case Enrolled.Accepted(var account) ->
-                        new Attempt.Success(portal.issue(
-                                account,
-                                revocations.newSignInId(
-                                        account.user(), Optional.of(ProviderSession.mark(claims.get()))),
-                                head.scheme()));
+                        new Attempt.Success(
+                                portal.issue(account, revocations.newSignInId(account.user(), mark), head.scheme()));
                     case Enrolled.Refused(var code, var reason) -> new Attempt.Refused(code, reason);
                 });
     }

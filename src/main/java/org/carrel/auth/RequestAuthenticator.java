@@ -266,4 +266,9 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
                 .filter(account -> account.stamp().equals(signedIn.stamp()))
                 .map(account -> new VerifiedSignIn(signedIn, account));
     }
+
+    /// Returns the ID of the request's sign-in, if the request has a valid portal cookie.
+    Optional<String> signInId(RequestHead head) {
+        return verifyPortalCookie(head).map(it -> it.signedIn().login());
+    }
 }

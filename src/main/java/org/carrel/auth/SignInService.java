@@ -125,12 +125,7 @@ public final class SignInService {
                 audit.note(Entry.of(EventType.SIGN_IN, account.user(), Entry.OK).withRequest(request));
             }
             case Enrolled.Refused(var word, var reason) -> {
-                LOG.warn(
-                        "sign-in refused user={} from={} by={} cause={}",
-                        nameForLog(claims.username()),
-                        from,
-                        by,
-                        reason);
+                logRefusal(claims.username(), by, request.remote(), reason);
                 auditOutcome(new Outcome.Refused(word, reason), request);
             }
         }
@@ -184,21 +179,21 @@ public final class SignInService {
                         case Enrolled.Accepted(var account) ->
                             completeSignIn(account, credentials, authenticator, from);
                         case Enrolled.Refused(var word, var reason) -> {
-                            logRefusal(credentials, authenticator, from, reason);
+                            logRefusal(credentials.name(), authenticator.name(), from, reason);
                             yield new Outcome.Refused(word, reason);
                         }
                     };
                 }
                 case Verdict.Rejected(var reason) -> {
-                    logRefusal(credentials, authenticator, from, reason);
+                    logRefusal(credentials.name(), authenticator.name(), from, reason);
                     return new Outcome.InvalidCredentials();
                 }
                 case Verdict.Blocked(var bar, var reason) -> {
-                    logRefusal(credentials, authenticator, from, reason);
+                    logRefusal(credentials.name(), authenticator.name(), from, reason);
                     return new Outcome.Blocked(bar);
                 }
                 case Verdict.Unreachable(var reason) -> {
-                    logRefusal(credentials, authenticator, from, reason);
+                    logRefusal(credentials.name(), authenticator.name(), from, reason);
                     anyUnreachable = true;
                 }
                 case Verdict.UnknownUser() -> {}
@@ -238,14 +233,8 @@ public final class SignInService {
         return new Outcome.Success(account);
     }
 
-    private static void logRefusal(
-            Credentials credentials, Authenticator authenticator, InetAddress from, String reason) {
-        LOG.warn(
-                "sign-in refused user={} from={} by={} cause={}",
-                nameForLog(credentials.name()),
-                from.getHostAddress(),
-                authenticator.name(),
-                reason);
+    private static void logRefusal(String name, String by, InetAddress from, String reason) {
+        LOG.warn("sign-in refused user={} from={} by={} cause={}", nameForLog(name), from.getHostAddress(), by, reason);
     }
 
     /// Returns the name for logging. An invalid user name is hidden, because it may be a password that was typed

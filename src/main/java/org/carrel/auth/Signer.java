@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.crypto.Mac;
 import org.carrel.base.Digests;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.OwnerOnlyFile;
 
@@ -46,13 +46,9 @@ public final class Signer {
     /// @throws IOException if the file cannot be read, is malformed, or is readable by other users
     public static Signer open(Path file) throws IOException {
         if (!Files.exists(file)) {
-            byte[] key = new byte[KEY_BYTES];
-            SecureRandom random = new SecureRandom();
-            random.nextBytes(key);
-            String id = HexFormat.of().toHexDigits(random.nextInt());
-            AtomicFile.replace(
-                    file,
-                    (id + " " + Base64.getEncoder().encodeToString(key) + "\n").getBytes(StandardCharsets.US_ASCII));
+            String line =
+                    RandomBytes.hex(4) + " " + Base64.getEncoder().encodeToString(RandomBytes.next(KEY_BYTES)) + "\n";
+            AtomicFile.replace(file, line.getBytes(StandardCharsets.US_ASCII));
         }
         Map<String, Mac> keys = new LinkedHashMap<>();
         for (String line : new String(OwnerOnlyFile.read(file), StandardCharsets.US_ASCII)

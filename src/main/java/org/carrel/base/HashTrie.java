@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,19 +67,15 @@ public final class HashTrie<K, V> extends AbstractMap<K, V> {
         Set<K> keys = new HashSet<>();
         if (one instanceof HashTrie<K, ?> first && other instanceof HashTrie<K, ?> second)
             HashTrie.<K>unshared(first.root, second.root, key -> {
-                if (differ(one.get(key), other.get(key))) keys.add(key);
+                if (!Objects.equals(one.get(key), other.get(key))) keys.add(key);
             });
         else {
             one.forEach((key, value) -> {
-                if (differ(value, other.get(key))) keys.add(key);
+                if (!Objects.equals(value, other.get(key))) keys.add(key);
             });
             for (K key : other.keySet()) if (!one.containsKey(key)) keys.add(key);
         }
         return keys;
-    }
-
-    private static boolean differ(@Nullable Object one, @Nullable Object other) {
-        return one != other && (one == null || !one.equals(other));
     }
 
     private static <K> void unshared(Part one, Part other, Consumer<K> keys) {

@@ -1,5 +1,7 @@
 package org.carrel.config;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.yaml.SectionReader;
@@ -16,25 +18,17 @@ final class AccountReader {
     /// Returns the mapping. If the setting is invalid, records an error in the section and returns empty.
     static Optional<SystemAccountMapping> read(SectionReader section) {
         Map<String, String> accounts = section.stringMap(KEY);
-        boolean isValid = accounts.size() <= SystemAccountMapping.MAX_ENTRIES;
-        if (!isValid)
-            section.error(
-                    KEY, "can have at most " + SystemAccountMapping.MAX_ENTRIES + " users, not " + accounts.size());
-        for (Map.Entry<String, String> entry : accounts.entrySet()) {
-            if (!entry.getKey().equals(SystemAccountMapping.WILDCARD) && !UserId.isWellFormed(entry.getKey())) {
-                section.error(
-                        KEY,
-                        "contains \"" + SettingsTree.forDisplay(entry.getKey()) + "\", which is not a valid user name");
-                isValid = false;
-            }
-            if (!SystemAccountMapping.isAccount(entry.getValue())) {
-                section.error(
-                        KEY,
-                        "contains \"" + SettingsTree.forDisplay(entry.getValue())
-                                + "\", which is not a valid system account name");
-                isValid = false;
-            }
-        }
-        return isValid ? Optional.of(new SystemAccountMapping(accounts)) : Optional.empty();
+        List<String> errors = new ArrayList<>();
+        if (accounts.size() > SystemAccountMapping.MAX_ENTRIES)
+            errors.add("can have at most " + SystemAccountMapping.MAX_ENTRIES + " users, not " + accounts.size());
+        accounts.forEach((user, account) -> {
+            if (!user.equals(SystemAccountMapping.WILDCARD) && !UserId.isWellFormed(user))
+                errors.add("contains \"" + SettingsTree.forDisplay(user) + "\", which is not a valid user name");
+            if (!SystemAccountMapping.isAccount(account))
+                errors.add("contains \"" + SettingsTree.forDisplay(account)
+                        + "\", which is not a valid system account name");
+        });
+        errors.forEach(error -> section.error(KEY, error));
+        return errors.isEmpty() ? Optional.of(new SystemAccountMapping(accounts)) : Optional.empty();
     }
 }

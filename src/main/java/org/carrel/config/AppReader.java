@@ -4,16 +4,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.ValueParsers;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Attachment;
@@ -153,7 +156,8 @@ public final class AppReader {
     /// @return the app, or empty if a reported error prevents creating it
     Optional<App> read(AppId id, SectionReader section, Path base, InferredSettings inferred) {
         boolean isContainerApp = section.has("image") || section.has("container");
-        Optional<KindId> kind = section.value("kind", this::kind)
+        Optional<KindId> kind = section.value("kind", ValueParsers.oneOf(kinds.names()))
+                .map(KindId::new)
                 .or(inferred::kind)
                 .or(() -> isContainerApp && !section.has("kind")
                         ? kinds.kindWith(KindTrait.RUNS_ANY_IMAGE)
@@ -170,8 +174,9 @@ public final class AppReader {
         Quota quota = QuotaReader.read(section);
         Duration startTimeout = section.duration(
                 "start-timeout", Duration.ofSeconds(1), Duration.ofHours(1), App.DEFAULT_START_TIMEOUT);
-        Optional<Duration> resumeWindow =
-                section.value("resume-window", AppReader::resumeWindow).orElse(App.DEFAULT_RESUME_WINDOW);
+        Optional<Duration> resumeWindow = section.value(
+                        "resume-window", betweenOrNever(App.MIN_RESUME_WINDOW, App.MAX_RESUME_WINDOW))
+                .orElse(App.DEFAULT_RESUME_WINDOW);
         Audience audience = audience(section, visitors(section, kind))
                 .with(sharing(section))
                 .embeddedIn(sites(section, kind))
@@ -194,11 +199,10 @@ public final class AppReader {
                         environment);
         Optional<Attachment> attachment = AttachmentReader.read(section, kinds, kind, service.isPresent());
         Optional<Container> container = containers.read(section);
-        for (String key : List.of("rserver", "install"))
-            if (isContainerApp && section.has(key))
-                section.error(
-                        key,
-                        "cannot be used for a container app; the image must include everything that the app needs");
+        if (isContainerApp)
+            section.forbid(
+                    List.of("rserver", "install"),
+                    "cannot be used for a container app; the image must include everything that the app needs");
         if (isContainerApp && section.has("prepare"))
             section.error(
                     "prepare",
@@ -215,12 +219,10 @@ public final class AppReader {
                     "choices",
                     "cannot be used for a service or for an app with the `rserver` setting. It applies only when"
                             + " Carrel starts a separate process for each user");
-        for (String key : List.of("choices", "gpus"))
-            if (section.has(key) && !hasOwnProcess)
-                section.error(
-                        key,
-                        "cannot be used with forked or shared sessions;"
-                                + " check the app's `start` and `seats` settings");
+        if (!hasOwnProcess)
+            section.forbid(
+                    List.of("choices", "gpus"),
+                    "cannot be used with forked or shared sessions; check the app's `start` and `seats` settings");
         boolean personal =
                 container.stream().flatMap(box -> box.volumes().stream()).anyMatch(Volume::isPersonal);
         if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL_VOLUME_ERROR);
@@ -281,16 +283,12 @@ public final class AppReader {
         MachineApp app = new MachineApp(
                 id,
                 pool.orElse("?"),
-                title(id, section),
+                section.value("title", AppReader::title).orElseGet(() -> titleOf(id)),
                 description(section),
                 audience(section, Optional.empty()),
                 category(section));
         if (unsupportedKeys.isEmpty()) section.rejectUnknownKeys();
         return pool.map(_ -> app);
-    }
-
-    private static String title(AppId id, SectionReader section) {
-        return section.value("title", AppReader::title).orElseGet(() -> titleOf(id));
     }
 
     private static String description(SectionReader section) {
@@ -428,22 +426,17 @@ public final class AppReader {
                     "cannot be used with the `host` setting, because a service with"
                             + " its own host name is already isolated from the portal");
         if (service)
-            for (String key :
-                    section.has("port") ? List.of("idle-warning") : List.of("idle", "idle-warning", "max-life"))
-                if (section.has(key))
-                    section.error(
-                            key,
-                            "cannot be used for a service, because services have no idle timeout or maximum lifetime");
+            section.forbid(
+                    section.has("port") ? List.of("idle-warning") : List.of("idle", "idle-warning", "max-life"),
+                    "cannot be used for a service, because services have no idle timeout or maximum lifetime");
         if (service)
-            for (String key : QuotaReader.KEYS)
-                if (section.has(key))
-                    section.error(key, "cannot be used for a service; set the number of replicas with `carrel launch`");
+            section.forbid(
+                    QuotaReader.KEYS, "cannot be used for a service; set the number of replicas with `carrel launch`");
         if (!service)
-            for (String key : List.of("install", "anonymous", "host", "trusted", "port"))
-                if (section.has(key)) section.error(key, "can only be used for a service (`service: true`)");
-        if (!section.has("port"))
-            for (String key : FRONT_KEYS)
-                if (section.has(key)) section.error(key, "can only be used when `port` is set");
+            section.forbid(
+                    List.of("install", "anonymous", "host", "trusted", "port"),
+                    "can only be used for a service (`service: true`)");
+        if (!section.has("port")) section.forbid(FRONT_KEYS, "can only be used when `port` is set");
         Optional<FrontRules> front = section.has("port") ? Optional.of(front(section, base)) : Optional.empty();
         return service
                 ? Optional.of(new Service(install, anonymous, hostNames, trusted, perNode, front))
@@ -461,7 +454,8 @@ public final class AppReader {
                 section.durationOrNever("idle", FrontRules.DEFAULT_IDLE),
                 section.durationOrNever("max-life", FrontRules.DEFAULT_MAX_LIFE),
                 section.duration("stall", Duration.ofSeconds(1), Duration.ofHours(1), FrontRules.DEFAULT_STALL),
-                section.value("grace", AppReader::grace).orElse(FrontRules.DEFAULT_GRACE),
+                section.value("grace", betweenOrNever(FrontRules.MIN_GRACE, FrontRules.MAX_GRACE))
+                        .orElse(FrontRules.DEFAULT_GRACE),
                 encrypted(section, base),
                 section.durationOrNever("idle-when-full", Optional.empty()));
         if (rules.idleWhenFull().isPresent() && rules.waiting() == 0)
@@ -494,18 +488,10 @@ public final class AppReader {
         static final InferredSettings NONE = new InferredSettings(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    private KindId kind(String word) {
-        if (!kinds.names().contains(word))
-            throw new InvalidValueException("must be one of " + String.join(", ", kinds.names()), word, kinds.names());
-        return new KindId(word);
-    }
-
     private static IdlePolicy idle(SectionReader section, Optional<Duration> defaultTimeout) {
         Optional<Duration> after = section.durationOrNever("idle", defaultTimeout);
         Duration idleTimeout = after.orElse(IdlePolicy.DEFAULT.warning());
-        Duration defaultWarning = IdlePolicy.DEFAULT.warning().compareTo(idleTimeout.dividedBy(2)) > 0
-                ? idleTimeout.dividedBy(2)
-                : IdlePolicy.DEFAULT.warning();
+        Duration defaultWarning = Collections.min(List.of(IdlePolicy.DEFAULT.warning(), idleTimeout.dividedBy(2)));
         Duration warning = section.duration("idle-warning", Duration.ZERO, Duration.ofDays(1), defaultWarning);
         if (section.has("idle-warning") && after.isPresent() && warning.compareTo(after.get()) >= 0)
             section.error(
@@ -516,26 +502,10 @@ public final class AppReader {
                 after, warning, section.durationOrNever("max-life", Optional.empty()), !section.has("idle"));
     }
 
-    private static Optional<Duration> resumeWindow(String word) {
-        if (word.equals("never")) return Optional.empty();
-        Duration window = Quantities.duration(word);
-        if (window.compareTo(App.MIN_RESUME_WINDOW) < 0 || window.compareTo(App.MAX_RESUME_WINDOW) > 0)
-            throw new InvalidValueException(
-                    "must be from " + Quantities.format(App.MIN_RESUME_WINDOW) + " to "
-                            + Quantities.format(App.MAX_RESUME_WINDOW) + ", or `never`",
-                    word);
-        return Optional.of(window);
-    }
-
-    private static Optional<Duration> grace(String word) {
-        if (word.equals("never")) return Optional.empty();
-        Duration grace = Quantities.duration(word);
-        if (grace.compareTo(FrontRules.MIN_GRACE) < 0 || grace.compareTo(FrontRules.MAX_GRACE) > 0)
-            throw new InvalidValueException(
-                    "must be from " + Quantities.format(FrontRules.MIN_GRACE) + " to "
-                            + Quantities.format(FrontRules.MAX_GRACE) + ", or `never`",
-                    word);
-        return Optional.of(grace);
+    private static Function<String, Optional<Duration>> betweenOrNever(Duration min, Duration max) {
+        return text -> text.equals("never")
+                ? Optional.empty()
+                : Optional.of(Quantities.durationBetween(text, min, max, ", or `never`"));
     }
 
     public static boolean isVariable(String name) {

@@ -3,7 +3,6 @@ package org.carrel.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.file.FileStamp;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
@@ -39,17 +39,15 @@ final class AppsDirectory {
     private final Path directory;
     private final List<App> configured;
     private final AppKinds kinds;
-    private final HostClaims hosts;
-    private final ContainerReader containers;
-    private final List<ProviderSettings> providers;
+    private final AppReader reader;
 
     AppsDirectory(Settings settings, AppKinds kinds) {
         this.directory = settings.storage().appsDirectory();
         this.configured = settings.catalog().apps();
         this.kinds = kinds;
-        this.hosts = HostClaims.of(settings);
-        this.containers = ContainerReader.of(settings.node().docker().images());
-        this.providers = settings.signIn().providers();
+        ContainerReader containers = ContainerReader.of(settings.node().docker().images());
+        this.reader = new AppReader(
+                kinds, HostClaims.of(settings), containers, settings.signIn().providers());
     }
 
     /// @param app the app, or empty if the directory looks like an app but has errors
@@ -75,24 +73,29 @@ final class AppsDirectory {
             // A second app with the same files would bypass the `users` and `groups` of the configured app.
             Path real = realPath(child);
             if (inUse.stream().anyMatch(path -> path.startsWith(real)) && !isExplicitApp(child)) continue;
+            SourcePosition where = SourcePosition.of(child.toString());
             if (!looksLikeAnApp(child)) {
                 findings.warning(
-                        SourcePosition.of(child.toString()),
+                        where,
                         "this directory is not an app: it contains no Shiny app, Python web app, plumber.R,"
                                 + " document, notebook, index.html or " + APP_SETTINGS_FILE);
                 continue;
             }
-            Optional<AppId> id = id(name, child, findings);
-            if (id.isEmpty()) continue;
+            Optional<AppId> id = AppId.nearest(name);
+            if (id.isEmpty()) {
+                findings.error(
+                        where, "the directory name must contain a letter from a to z or a digit; rename the directory");
+                continue;
+            }
             Path other = claimed.putIfAbsent(id.get(), child);
             if (other != null)
                 findings.error(
-                        SourcePosition.of(child.toString()),
+                        where,
                         "the app name " + id.get() + " is already used by " + other
                                 + "; rename one of the directories");
             else if (taken.contains(id.get()))
                 findings.warning(
-                        SourcePosition.of(child.toString()),
+                        where,
                         "this directory is ignored, because the settings file already defines an app named "
                                 + id.get());
             else all.add(new FoundApp(id.get(), app(id.get(), child, findings)));
@@ -128,13 +131,7 @@ final class AppsDirectory {
 
     /// Returns the modification time, size and inode of a file, or `-;` if the file does not exist.
     static String stamp(Path file) {
-        try {
-            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            return attributes.lastModifiedTime().toMillis() + " " + attributes.size() + " " + attributes.fileKey()
-                    + ";";
-        } catch (IOException absent) {
-            return "-;";
-        }
+        return FileStamp.of(file).map(FileStamp::toString).orElse("-") + ";";
     }
 
     private Optional<App> app(AppId id, Path child, SettingsReport.Collector findings) {
@@ -153,23 +150,13 @@ final class AppsDirectory {
         InferredSettings given = new InferredSettings(kind(child, tree), Optional.of(child.toString()), title);
         Optional<App> app = appFindings.hasErrors()
                 ? Optional.empty()
-                : new AppReader(kinds, hosts, containers, providers)
-                        .read(id, new SectionReader(tree, "", appFindings), child, given);
+                : reader.read(id, new SectionReader(tree, "", appFindings), child, given);
         SettingsReport report = appFindings.report();
         findings.addAll(report);
         // The directory may be a symbolic link. The paths that its settings name are not recorded, because a backup
         // follows recorded paths, and the app's author could name any path.
         findings.addFile(child);
         return report.hasErrors() ? Optional.empty() : app;
-    }
-
-    private static Optional<AppId> id(String name, Path child, SettingsReport.Collector findings) {
-        Optional<AppId> id = AppId.nearest(name);
-        if (id.isEmpty())
-            findings.error(
-                    SourcePosition.of(child.toString()),
-                    "the directory name must contain a letter from a to z or a digit; rename the directory");
-        return id;
     }
 
     private List<Path> children(SettingsReport.Collector findings) {

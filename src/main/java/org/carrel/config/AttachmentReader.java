@@ -27,10 +27,9 @@ final class AttachmentReader {
         Optional<String> key = section.value("secure-cookie-key", AttachmentReader::keyFile);
         Optional<SystemAccountMapping> accounts = AccountReader.read(section);
         if (!section.has("rserver")) {
-            for (String other : List.of("secure-cookie-key", "accounts"))
-                if (section.has(other))
-                    section.error(
-                            other, "can only be used when `rserver` is set to the address of a running RStudio Server");
+            section.forbid(
+                    List.of("secure-cookie-key", "accounts"),
+                    "can only be used when `rserver` is set to the address of a running RStudio Server");
             return Optional.empty();
         }
         if (kind.isPresent() && !kinds.has(kind.get(), KindTrait.ATTACHES) || service) {

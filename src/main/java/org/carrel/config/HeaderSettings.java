@@ -3,9 +3,10 @@ package org.carrel.config;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.ValueParsers;
 import org.carrel.domain.machine.AddressRange;
 
 /// The settings for signing in through an authenticating proxy, which identifies users in request headers.
@@ -15,10 +16,12 @@ import org.carrel.domain.machine.AddressRange;
 /// @param signOut the URL to which the browser is redirected after sign-out, to sign out at the proxy too
 public record HeaderSettings(String user, String groups, List<AddressRange> from, Optional<URI> signOut)
         implements ProviderSettings.Mechanism {
-    private static final Pattern HEADER = Pattern.compile("[A-Za-z][A-Za-z0-9-]{0,63}");
+    private static final Function<String, String> HEADER =
+            ValueParsers.matching("[A-Za-z][A-Za-z0-9-]{0,63}", "must be a header name such as X-Remote-User");
 
-    private static final Pattern ADDRESS =
-            Pattern.compile("(https?://[a-z0-9.\\[\\]:-]+)?/([\\w.~:/?#@!$&'()*+,;=-]|%[0-9A-Fa-f]{2})*");
+    private static final Function<String, String> ADDRESS = ValueParsers.matching(
+            "(https?://[a-z0-9.\\[\\]:-]+)?/([\\w.~:/?#@!$&'()*+,;=-]|%[0-9A-Fa-f]{2})*",
+            "must be a URL or a path such as /mellon/logout");
 
     public HeaderSettings {
         from = List.copyOf(from);
@@ -31,10 +34,10 @@ public record HeaderSettings(String user, String groups, List<AddressRange> from
                     "is missing; list the addresses of the proxies that are"
                             + " trusted to identify users. Example: 127.0.0.1");
         return new HeaderSettings(
-                section.value("user", HeaderSettings::header).orElse("X-Remote-User"),
-                section.value("groups-from", HeaderSettings::header).orElse("X-Remote-Groups"),
+                section.value("user", HEADER).orElse("X-Remote-User"),
+                section.value("groups-from", HEADER).orElse("X-Remote-Groups"),
                 section.list("from", HeaderSettings::proxies).orElse(List.of()),
-                section.value("sign-out", HeaderSettings::address));
+                section.value("sign-out", ADDRESS.andThen(URI::create)));
     }
 
     private static AddressRange proxies(String text) {
@@ -45,17 +48,5 @@ public record HeaderSettings(String user, String groups, List<AddressRange> from
                             + " address can sign in as any user; use a narrow range",
                     text);
         return range;
-    }
-
-    private static URI address(String text) {
-        if (!ADDRESS.matcher(text).matches())
-            throw new InvalidValueException("must be a URL or a path such as /mellon/logout", text);
-        return URI.create(text);
-    }
-
-    private static String header(String text) {
-        if (!HEADER.matcher(text).matches())
-            throw new InvalidValueException("must be a header name such as X-Remote-User", text);
-        return text;
     }
 }

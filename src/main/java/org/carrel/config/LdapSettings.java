@@ -3,10 +3,10 @@ package org.carrel.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.ValueParsers;
 
 /// The settings for signing in with an LDAP directory, such as OpenLDAP or Active Directory.
 /// @param servers the servers in the order in which they are tried, as `ldaps://host`, or `ldap://host` for StartTLS
@@ -32,8 +32,10 @@ public record LdapSettings(
         Optional<String> id)
         implements ProviderSettings.Mechanism {
     private static final int MAX_SERVERS = 8;
-    private static final Pattern SERVER = Pattern.compile("ldaps?://[^\\s/@?#]+/?");
-    private static final Pattern ATTRIBUTE = Pattern.compile("[A-Za-z][A-Za-z0-9-]{0,63}");
+    private static final Function<String, String> SERVER =
+            ValueParsers.matching("ldaps?://[^\\s/@?#]+/?", "must be a URL such as ldaps://ldap.lab.example");
+    private static final Function<String, String> ATTRIBUTE =
+            ValueParsers.matching("[A-Za-z][A-Za-z0-9-]{0,63}", "must be an attribute name such as `uid`");
 
     public LdapSettings {
         servers = List.copyOf(servers);
@@ -51,7 +53,7 @@ public record LdapSettings(
                     section.has("bind") ? "password-file" : "bind",
                     "is missing; set both `bind` and `password-file`, or"
                             + " omit both settings to search anonymously");
-        List<String> servers = section.list("servers", LdapSettings::server).orElse(List.of());
+        List<String> servers = section.list("servers", SERVER).orElse(List.of());
         if (servers.size() > MAX_SERVERS) section.error("servers", "can have at most " + MAX_SERVERS + " servers");
         String base = section.string("base").orElse("");
         return new LdapSettings(
@@ -63,19 +65,7 @@ public record LdapSettings(
                 base,
                 section.string("groups-from").orElse(base),
                 section.string("filter"),
-                section.value("username", LdapSettings::attribute),
-                section.value("id", LdapSettings::attribute));
-    }
-
-    private static String server(String text) {
-        if (!SERVER.matcher(text).matches())
-            throw new InvalidValueException("must be a URL such as ldaps://ldap.lab.example", text);
-        return text;
-    }
-
-    private static String attribute(String text) {
-        if (!ATTRIBUTE.matcher(text).matches())
-            throw new InvalidValueException("must be an attribute name such as `uid`", text);
-        return text;
+                section.value("username", ATTRIBUTE),
+                section.value("id", ATTRIBUTE));
     }
 }

@@ -86,17 +86,19 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             Set<AppId> appIds,
             ServiceAddresses services,
             Optional<SettingsReport> problem) {
+        Settings.Catalog catalog() {
+            return settings.catalog();
+        }
+
         boolean hasSameApps(State other) {
             return apps.equals(other.apps)
-                    && settings.catalog()
-                            .machines()
-                            .equals(other.settings.catalog().machines());
+                    && catalog().machines().equals(other.catalog().machines());
         }
 
         String ids() {
             return Stream.concat(
                             apps.stream().map(App::id),
-                            settings.catalog().machines().stream().map(MachineApp::id))
+                            catalog().machines().stream().map(MachineApp::id))
                     .map(AppId::value)
                     .collect(Collectors.joining(","));
         }
@@ -167,17 +169,17 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public List<MachineApp> machines() {
-        return state.settings().catalog().machines();
+        return state.catalog().machines();
     }
 
     @Override
     public Allowance allowance(App app, Owner user) {
-        return state.settings().catalog().groups().of(app, user, groups.apply(user));
+        return state.catalog().groups().of(app, user, groups.apply(user));
     }
 
     @Override
     public Optional<String> quotaGroup(Owner user) {
-        return state.settings().catalog().groups().accountingGroup(groups.apply(user));
+        return state.catalog().groups().accountingGroup(groups.apply(user));
     }
 
     @Override
@@ -187,7 +189,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public Branding branding() {
-        return state.settings().catalog().branding();
+        return state.catalog().branding();
     }
 
     @Override
@@ -352,29 +354,22 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     }
 
     private void logChanges(State before, State next) {
-        next.problem()
-                .filter(problem -> !before.problem().equals(Optional.of(problem)))
-                .ifPresent(problem -> problem.lines().forEach(line -> log.warn("could not apply settings: {}", line)));
+        if (next.problem().isPresent() && !next.problem().equals(before.problem()))
+            next.problem().get().lines().forEach(line -> log.warn("could not apply settings: {}", line));
         if (before.problem().isPresent() && next.problem().isEmpty()) log.info("settings are valid again");
         if (!before.hasSameApps(next)) log.info("apps changed apps={}", next.ids());
-        if (!before.settings()
-                .catalog()
-                .branding()
-                .equals(next.settings().catalog().branding()))
+        if (!before.catalog().branding().equals(next.catalog().branding()))
             log.info(
                     "portal settings changed name=\"{}\"",
-                    next.settings().catalog().branding().name());
+                    next.catalog().branding().name());
         for (SettingsSection<?> section : configuration.schema().sections())
             if (section.isReloadable()
                     && !before.settings().of(section).equals(next.settings().of(section)))
                 log.info("settings changed keys={}", String.join(",", section.paths()));
-        if (!before.settings()
-                .catalog()
-                .groups()
-                .equals(next.settings().catalog().groups()))
+        if (!before.catalog().groups().equals(next.catalog().groups()))
             log.info(
                     "group limits changed groups={}",
-                    String.join(",", next.settings().catalog().groups().rules().keySet()));
+                    String.join(",", next.catalog().groups().rules().keySet()));
     }
 
     private void warnWhenRestartIsNeeded(Settings before, Settings after) {

@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.ValueParsers;
 
 /// The settings for signing in with an OpenID Connect provider.
 /// @param issuer the issuer URL exactly as the provider spells it, which is also the base URL of the discovery document
@@ -47,7 +49,8 @@ public record OidcSettings(
             "https://(accounts\\.google\\.com|gitlab\\.com|orcid\\.org|cilogon\\.org|appleid\\.apple\\.com"
                     + "|[^/]+\\.auth0\\.com|login\\.microsoftonline\\.com/9188040d-6c67-4c5b-b112-36a304b66dad)(/.*)?");
     private static final Pattern PORTAL = Pattern.compile("https?://[a-z0-9.\\[\\]:-]+");
-    private static final Pattern ISSUER = Pattern.compile("https?://[^\\s/@?#]+(/[^\\s?#]*)?");
+    private static final Function<String, String> ISSUER = ValueParsers.matching(
+            "https?://[^\\s/@?#]+(/[^\\s?#]*)?", "must be a URL such as https://login.lab.example/realms/lab");
 
     /// Returns the settings of the providers that use OpenID Connect.
     public static Stream<OidcSettings> of(List<ProviderSettings> providers) {
@@ -61,7 +64,7 @@ public record OidcSettings(
         for (String needed : List.of("issuer", "client-id"))
             if (!section.has(needed)) section.error(needed, "is missing");
         return new OidcSettings(
-                section.value("issuer", OidcSettings::issuer).orElse(URI.create("https://missing.invalid")),
+                section.value("issuer", ISSUER.andThen(URI::create)).orElse(URI.create("https://missing.invalid")),
                 section.string("client-id").orElse("missing"),
                 section.file("client-secret-file", base),
                 section.list("scopes", String::strip).orElse(List.of("openid", "profile", "email")),
@@ -117,12 +120,6 @@ public record OidcSettings(
     static URI portal(String text) {
         if (!PORTAL.matcher(text).matches())
             throw new InvalidValueException("must be a URL without a path, such as https://r.lab.example", text);
-        return URI.create(text);
-    }
-
-    private static URI issuer(String text) {
-        if (!ISSUER.matcher(text).matches())
-            throw new InvalidValueException("must be a URL such as https://login.lab.example/realms/lab", text);
         return URI.create(text);
     }
 }

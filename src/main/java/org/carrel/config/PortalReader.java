@@ -5,12 +5,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.json.Json;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.ValueParsers;
 import org.carrel.domain.portal.AccentColor;
 import org.carrel.domain.portal.Branding;
 
@@ -61,17 +61,14 @@ public final class PortalReader {
     }
 
     private static String language(String text) {
-        List<String> known = languages();
-        if (known.contains(text)) return text;
-        throw new InvalidValueException("must be one of " + String.join(", ", known), text, known);
+        return ValueParsers.oneOf(languages()).apply(text);
     }
 
     public static List<String> languages() {
         try (InputStream file = PortalReader.class.getResourceAsStream(LANGUAGES)) {
             if (file == null) return List.of("en"); // Carrel was built without its web pages.
             List<String> codes = new ArrayList<>();
-            for (Iterator<String> names = Json.readTree(file.readAllBytes()).fieldNames(); names.hasNext(); )
-                codes.add(names.next());
+            Json.readTree(file.readAllBytes()).fieldNames().forEachRemaining(codes::add);
             return codes;
         } catch (IOException broken) {
             throw new UncheckedIOException("could not read a file that is part of Carrel: " + LANGUAGES, broken);

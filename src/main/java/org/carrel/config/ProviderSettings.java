@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.ValueParsers;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
@@ -63,7 +64,7 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
     private static Optional<ProviderSettings> readProvider(ProviderId id, SectionReader section, Path base) {
         String title = section.value("title", ProviderSettings::title).orElse(id.value());
         GroupMapping groups = groups(section);
-        Optional<String> kind = section.value("kind", ProviderSettings::kind);
+        Optional<String> kind = section.value("kind", ValueParsers.oneOf(KINDS));
         if (!section.has("kind")) section.error("kind", "is missing; set it to one of " + String.join(", ", KINDS));
         if (kind.isEmpty()) return Optional.empty();
         Mechanism mechanism = switch (kind.get()) {
@@ -99,12 +100,6 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
             return GroupMapping.NONE;
         }
         return new GroupMapping(providerGroups);
-    }
-
-    private static String kind(String text) {
-        if (!KINDS.contains(text))
-            throw new InvalidValueException("must be one of " + String.join(", ", KINDS), text, KINDS);
-        return text;
     }
 
     private static String title(String text) {

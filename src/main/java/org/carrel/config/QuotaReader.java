@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.StringJoiner;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
@@ -70,29 +70,19 @@ final class QuotaReader {
 
     private static Duration time(String text, String unlimitedKeyword, Duration max) {
         if (text.equals(unlimitedKeyword)) return Quota.UNLIMITED_TIME;
-        Duration time = Quantities.duration(text);
-        if (time.compareTo(MIN_TIME) < 0 || time.compareTo(max) > 0)
-            throw new InvalidValueException(
-                    "must be from " + Quantities.format(MIN_TIME) + " to " + Quantities.format(max) + ", or "
-                            + unlimitedKeyword,
-                    text);
-        return time;
+        return Quantities.durationBetween(text, MIN_TIME, max, ", or " + unlimitedKeyword);
     }
 
     /// Formats a rule in the syntax of the settings file, for `carrel check`. Returns an empty string if the rule
     /// sets no limits.
     static String format(GroupRule rule) {
-        Map<String, Optional<String>> limits = new LinkedHashMap<>();
-        limits.put("idle", rule.idle().map(time -> format(time, "never")));
-        limits.put("max-life", rule.maxLife().map(time -> format(time, "never")));
-        limits.put("sessions", rule.quota().sessions().map(QuotaReader::format));
-        limits.put("per-user", rule.quota().perUser().map(QuotaReader::format));
-        limits.put("weekly", rule.quota().weekly().map(time -> format(time, UNLIMITED)));
-        return String.join(
-                ", ",
-                limits.entrySet().stream()
-                        .flatMap(entry -> entry.getValue().map(value -> entry.getKey() + " " + value).stream())
-                        .toList());
+        StringJoiner limits = new StringJoiner(", ");
+        rule.idle().ifPresent(time -> limits.add("idle " + format(time, "never")));
+        rule.maxLife().ifPresent(time -> limits.add("max-life " + format(time, "never")));
+        rule.quota().sessions().ifPresent(count -> limits.add("sessions " + format(count)));
+        rule.quota().perUser().ifPresent(count -> limits.add("per-user " + format(count)));
+        rule.quota().weekly().ifPresent(time -> limits.add("weekly " + format(time, UNLIMITED)));
+        return limits.toString();
     }
 
     private static String format(Duration time, String unlimitedKeyword) {

@@ -35,6 +35,10 @@ import org.carrel.domain.user.UserId;
 /// Implements `carrel check [FILE]`, which validates and summarizes the settings without starting anything.
 public final class SettingsCheck {
     private static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(14);
+    private static final String PROXY_SUMMARY =
+            "\n  trusts the proxies at %1$s to identify users for sign-in.providers.%2$s; each proxy must overwrite"
+                    + " the request headers %3$s and %4$s in every location that forwards to Carrel. In nginx:"
+                    + "\n    proxy_set_header %3$s $remote_user;\n    proxy_set_header %4$s \"\";";
 
     private SettingsCheck() {}
 
@@ -301,9 +305,7 @@ public final class SettingsCheck {
                 .map(domain -> "each session has its own host name under *." + domain)
                 .orElse("path mode: all sessions use the portal's host name, which is safe only for trusted apps");
         return "  listens on "
-                + String.join(
-                        ", ",
-                        settings.http().listen().stream().map(Object::toString).toList()) + "\n  "
+                + settings.http().listen().stream().map(Object::toString).collect(Collectors.joining(", ")) + "\n  "
                 + origins + "\n  node " + settings.node().name() + " provides "
                 + Quantities.format(settings.node().capacity().total().memoryBytes() >> 20 << 20) + " of memory and "
                 + settings.node().capacity().total().cpuMillis() / 1000.0 + " cores for at most "
@@ -330,19 +332,11 @@ public final class SettingsCheck {
         StringBuilder text = new StringBuilder();
         for (ProviderSettings provider : settings.signIn().providers())
             if (provider.mechanism() instanceof HeaderSettings way)
-                text.append("\n  trusts the proxies at ")
-                        .append(way.from().stream().map(Object::toString).collect(Collectors.joining(", ")))
-                        .append(" to identify users for sign-in.providers.")
-                        .append(provider.id())
-                        .append("; each proxy must overwrite the request headers ")
-                        .append(way.user())
-                        .append(" and ")
-                        .append(way.groups())
-                        .append(" in every location that forwards to Carrel. In nginx:\n    proxy_set_header ")
-                        .append(way.user())
-                        .append(" $remote_user;\n    proxy_set_header ")
-                        .append(way.groups())
-                        .append(" \"\";");
+                text.append(PROXY_SUMMARY.formatted(
+                        way.from().stream().map(Object::toString).collect(Collectors.joining(", ")),
+                        provider.id(),
+                        way.user(),
+                        way.groups()));
         return text.toString();
     }
 

@@ -14,12 +14,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.ValueParsers;
 import org.carrel.cluster.PeerUrl;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.AppReader.InferredSettings;
@@ -93,7 +95,7 @@ public final class SettingsReader {
                 .orElse(loopback ? Optional.of("localhost") : Optional.empty());
         SessionLogSettings sessionLogs = SessionLogSettings.read(sessions);
         SystemAccountMapping accounts = AccountReader.read(sessions).orElse(SystemAccountMapping.NONE);
-        Optional<String> pamService = sessions.value("pam-service", PamSettings::service);
+        Optional<String> pamService = sessions.value("pam-service", PamSettings.SERVICE);
         if (pamService.isPresent() && !sessions.has("accounts"))
             sessions.error(
                     "pam-service", "requires the setting `sessions.accounts`, which maps users to system accounts");
@@ -246,9 +248,7 @@ public final class SettingsReader {
 
     private static Role role(String text) {
         List<String> validValues = Arrays.stream(Role.values()).map(Role::word).toList();
-        if (!validValues.contains(text))
-            throw new InvalidValueException("must be one of " + String.join(", ", validValues), text, validValues);
-        return Role.values()[validValues.indexOf(text)];
+        return Role.of(ValueParsers.oneOf(validValues).apply(text)).orElseThrow();
     }
 
     private ClusterSettings cluster(SectionReader section, Path base) {
@@ -264,7 +264,9 @@ public final class SettingsReader {
                 section.list("peers", Candidate::of).orElse(defaults.peers()),
                 section.file("peers-file", base),
                 section.value("mdns", SettingsReader::mdns).orElse(defaults.mdns()),
-                section.value("strategy", SettingsReader::strategy).orElse(defaults.strategy()),
+                section.value("strategy", ValueParsers.oneOf(new TreeSet<>(STRATEGIES.keySet())))
+                        .map(STRATEGIES::get)
+                        .orElse(defaults.strategy()),
                 web(section.sectionOrEmpty("web")),
                 section.durationOrNever("elsewhere-after", defaults.failoverDelay()));
         // Report nothing if it is unknown whether the directory exists, for example after root privileges were dropped.
@@ -282,13 +284,6 @@ public final class SettingsReader {
         List<PeerUrl> peerUrls = section.list("doors", PeerUrl::of).orElse(List.of());
         section.rejectUnknownKeys();
         return new ClusterSettings.Web(acceptsPeers, peerUrls);
-    }
-
-    private static PlacementStrategy strategy(String text) {
-        PlacementStrategy known = STRATEGIES.get(text);
-        if (known != null) return known;
-        List<String> names = STRATEGIES.keySet().stream().sorted().toList();
-        throw new InvalidValueException("must be one of " + String.join(", ", names), text, names);
     }
 
     private static String clusterName(String text) {
@@ -318,6 +313,7 @@ public final class SettingsReader {
 
     private Limits limits(SectionReader section) {
         Limits defaults = Limits.DEFAULT;
+        VisitorLimits visitors = defaults.visitors();
         Duration second = Duration.ofSeconds(1);
         Duration day = Duration.ofDays(1);
         Limits limits = new Limits(
@@ -335,16 +331,8 @@ public final class SettingsReader {
                 section.bytes("log", 64 << 10, 1L << 40, defaults.logBytes()),
                 section.bytes("disk-reserve", 0, 1L << 40, defaults.diskReserveBytes()),
                 new VisitorLimits(
-                        section.number(
-                                "visitors",
-                                0,
-                                Visitors.MAX_VISITORS,
-                                defaults.visitors().total()),
-                        section.number(
-                                "visitors-per-address",
-                                1,
-                                Visitors.MAX_VISITORS,
-                                defaults.visitors().perAddress())));
+                        section.number("visitors", 0, Visitors.MAX_VISITORS, visitors.total()),
+                        section.number("visitors-per-address", 1, Visitors.MAX_VISITORS, visitors.perAddress())));
         section.rejectUnknownKeys();
         return limits;
     }

@@ -17,8 +17,7 @@ final class SourceReader {
         Optional<String> address = section.value("source", text -> address(section, text, base));
         Optional<String> revision = section.string("revision");
         if (!section.has("source")) {
-            for (String key : List.of("revision", "prepare"))
-                if (section.has(key)) section.error(key, "can only be used when `source` is set");
+            section.forbid(List.of("revision", "prepare"), "can only be used when `source` is set");
             return Optional.empty();
         }
         if (section.has("path")) section.error("source", "cannot be used with `path`; set only one of the two");

@@ -214,7 +214,7 @@ public final class ClusterServices implements AutoCloseable {
                             issuer, id -> isAlive(clusterViews, id), () -> localPeerAddresses(settings), node.audit));
             OptionalInt descriptor =
                     listening.isPresent() ? OptionalInt.of(listening.get().descriptor()) : OptionalInt.empty();
-            PeerServer peerServer = closer.add(PeerServer.open(
+            PeerServer peerServer = closer.add(new PeerServer(
                     address(settings), PeerServerLimits.DEFAULT, trust, agent, agent, server, joins, descriptor));
             store.joinCluster(() -> isGateway(trust));
             StoreReplication records =

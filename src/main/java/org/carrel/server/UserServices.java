@@ -97,7 +97,7 @@ public final class UserServices {
                 namesOnOtherNodes,
                 proxies.ids(),
                 OidcProviders.ids(settings.signIn().providers()));
-        auth = Auth.open(
+        auth = new Auth(
                 StateDirectory.AUTH.in(settings),
                 store,
                 registry,

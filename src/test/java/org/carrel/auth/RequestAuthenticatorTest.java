@@ -41,7 +41,7 @@ class RequestAuthenticatorTest {
     @BeforeEach
     void open() throws IOException {
         accounts.put(ADA, new Account(ADA, Set.of("admin"), "1"));
-        auth = Auth.open(
+        auth = new Auth(
                 directory,
                 ReplicatedStore.open(directory.resolve("store"), clock),
                 Accounts.BY_NAME,
@@ -117,7 +117,7 @@ class RequestAuthenticatorTest {
     @Test
     void a_forged_or_foreign_cookie_is_refused() throws IOException {
         Path elsewhere = directory.resolve("other");
-        Auth other = Auth.open(
+        Auth other = new Auth(
                 elsewhere,
                 Stores.inMemory(clock),
                 Accounts.BY_NAME,

@@ -54,7 +54,7 @@ class SharedCredentialsTest {
 
     private Auth openAt(String name) throws IOException {
         ReplicatedStore store = ReplicatedStore.open(directory.resolve(name + "-store"), clock);
-        Auth auth = Auth.open(
+        Auth auth = new Auth(
                 directory.resolve(name),
                 store,
                 Accounts.BY_NAME,

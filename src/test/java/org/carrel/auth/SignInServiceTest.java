@@ -82,7 +82,7 @@ class SignInServiceTest {
     @Test
     void slow_directories_do_not_block_sign_ins_from_the_users_file() throws Exception {
         List<Authenticator> ways = List.of(new UsersFile(), new SlowDirectory("lab"), new SlowDirectory("library"));
-        Auth auth = Auth.open(
+        Auth auth = new Auth(
                 directory,
                 Stores.inMemory(InstantSource.system()),
                 Accounts.BY_NAME,

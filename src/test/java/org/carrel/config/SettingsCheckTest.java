@@ -57,7 +57,7 @@ class SettingsCheckTest {
                     public SettingsCheck.UsersFileContents users(Path file) {
                         return new SettingsCheck.UsersFileContents(
                                 users,
-                                UsersFile.faultsOf(file).stream()
+                                UsersFile.linesOf(file).faults().stream()
                                         .map(fault -> new Fault(fault.line(), fault.what()))
                                         .toList());
                     }
@@ -279,7 +279,7 @@ class SettingsCheckTest {
         try (ReplicatedStore store = ReplicatedStore.open(records, InstantSource.system())) {
             UserRegistry registry = new UserRegistry(store, InstantSource.system());
             assertThat(text(check("log: plain\n"))).contains("there are no users yet");
-            new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of())
+            new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of(), Set.of())
                     .add(new UserId("ada"), Optional.empty(), Set.of("admin"));
         }
         assertThat(text(check("log: plain\n"))).startsWith("carrel.yaml: 0 errors, 0 warnings\n");

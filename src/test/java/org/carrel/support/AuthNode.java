@@ -63,8 +63,8 @@ public final class AuthNode {
         store = Stores.on(disk, clock);
         registry = new UserRegistry(store, clock);
         UserDirectory file = user -> Optional.ofNullable(usersFile.get(user));
-        users = new UserService(registry, file, RemoteUserNames.NONE, Set.of());
-        auth = Auth.open(
+        users = new UserService(registry, file, RemoteUserNames.NONE, Set.of(), Set.of());
+        auth = new Auth(
                 directory,
                 store,
                 registry,

@@ -45,8 +45,8 @@ public final class RegisteredUsers {
             registry = new UserRegistry(store, clock);
             UserDirectory file = user ->
                     inFile.get().stream().filter(it -> it.user().equals(user)).findFirst();
-            UserService userService = new UserService(registry, file, RemoteUserNames.NONE, Set.of());
-            Auth auth = Auth.open(
+            UserService userService = new UserService(registry, file, RemoteUserNames.NONE, Set.of(), Set.of());
+            Auth auth = new Auth(
                     directory,
                     store,
                     Accounts.BY_NAME,

@@ -1,7 +1,6 @@
 package org.carrel.auth.file;
 
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.zip.CRC32;
 import org.carrel.auth.Account;
 import org.carrel.auth.Authenticator;
 import org.carrel.auth.file.UsersFileContent.Entry;
+import org.carrel.base.RandomBytes;
 import org.carrel.domain.user.UserId;
 
 /// Checks a password against a hash that Carrel stores, either in the users file or in a fallback list.
@@ -32,7 +32,7 @@ public final class FileAuthenticator implements Authenticator {
     private final Function<UserId, Optional<Entry>> fallback;
     private final Predicate<UserId> confirmsOnly;
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS, true);
-    private final byte[] salt = new byte[16];
+    private final byte[] salt = RandomBytes.next(16);
     private Decoys decoys = new Decoys(new UsersFileContent(Map.of(), List.of()), List.of());
 
     private record Decoys(UsersFileContent source, List<PasswordHash> hashes) {}
@@ -46,7 +46,6 @@ public final class FileAuthenticator implements Authenticator {
         this.confirmsOnly = confirmsOnly;
         this.usersFile = usersFile;
         this.fallback = fallback;
-        new SecureRandom().nextBytes(salt);
     }
 
     @Override

@@ -85,11 +85,11 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     public FileUsers summarize(String knownDigest) {
         UsersFileContent now = lines;
         SortedMap<String, String> users = new TreeMap<>();
-        now.entries()
-                .forEach((name, entry) -> users.put(
-                        name.value(),
-                        Account.stampOf(entry.hash().text() + " "
-                                + new TreeSet<>(entry.account().groups()))));
+        for (Entry entry : now.entries().values()) {
+            String credential =
+                    entry.hash().text() + " " + new TreeSet<>(entry.account().groups());
+            users.put(entry.account().user().value(), Account.stampOf(credential));
+        }
         String digest = Account.stampOf(users.toString());
         while (users.size() > FileUsers.MAX_USERS) users.remove(users.lastKey());
         return new FileUsers(digest, digest.equals(knownDigest) ? new TreeMap<>() : users);
@@ -110,11 +110,6 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     /// Returns the errors in the file, for display to administrators.
     public List<Fault> faults() {
         return unreadable.map(List::of).orElseGet(() -> lines.faults());
-    }
-
-    /// Returns the errors that Carrel would report if it started with this file.
-    public static List<Fault> faultsOf(Path file) {
-        return linesOf(file).faults();
     }
 
     /// Parses the file as Carrel would at startup. An unreadable file results in a single error for the whole file.

@@ -1,13 +1,11 @@
 package org.carrel.auth.ldap;
 
 import com.unboundid.ldap.sdk.Entry;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /// Determines from an LDAP entry whether the account is disabled or expired. A password check alone would miss users
 /// who are disabled after they have signed in.
@@ -33,27 +31,24 @@ final class LdapAccountState {
 
     /// Returns the reason why the account cannot be used, or empty if the account is active.
     static Optional<String> disabledReason(Entry entry, Instant now) {
-        if ((number(entry, CONTROL).orElse(0) & DISABLED) != 0
+        if ((number(entry, CONTROL, 0) & DISABLED) != 0
                 || "true".equalsIgnoreCase(entry.getAttributeValue(LOCKED_389))
                 || PERMANENT_LOCK.equals(entry.getAttributeValue(LOCKED_OPENLDAP)))
             return Optional.of("the account is disabled in the directory");
-        OptionalLong expires = number(entry, EXPIRES);
-        if (expires.isPresent()
-                && expires.getAsLong() > 0
-                && expires.getAsLong() < Long.MAX_VALUE
-                && EPOCH.plus(Duration.ofSeconds(expires.getAsLong() / TICKS_PER_SECOND))
-                        .isBefore(now)) return Optional.of("the account has expired in the directory");
+        long expires = number(entry, EXPIRES, 0);
+        if (expires > 0
+                && expires < Long.MAX_VALUE
+                && EPOCH.plusSeconds(expires / TICKS_PER_SECOND).isBefore(now))
+            return Optional.of("the account has expired in the directory");
         // The value -1 means that the account never expires. Sources: shadow(5) and pam_unix.
-        OptionalLong day = number(entry, SHADOW_EXPIRE);
-        if (day.isPresent()
-                && day.getAsLong() >= 0
-                && LocalDate.ofInstant(now, ZoneOffset.UTC).toEpochDay() >= day.getAsLong())
+        long day = number(entry, SHADOW_EXPIRE, -1);
+        if (day >= 0 && LocalDate.ofInstant(now, ZoneOffset.UTC).toEpochDay() >= day)
             return Optional.of("the account has expired in the directory");
         return Optional.empty();
     }
 
-    private static OptionalLong number(Entry entry, String attribute) {
+    private static long number(Entry entry, String attribute, long defaultValue) {
         Long value = entry.getAttributeValueAsLong(attribute);
-        return value == null ? OptionalLong.empty() : OptionalLong.of(value);
+        return value == null ? defaultValue : value;
     }
 }

@@ -65,12 +65,11 @@ final class LdapGroupSearch {
     }
 
     /// Returns the names of the user's groups.
-    /// @param groupBase the base DN of the groups. Groups outside it are ignored
+    /// @param users the search that found the person. Groups outside its `groups-from` setting are ignored
     /// @throws LDAPException if any group cannot be read, because a partial result would be worse than none
-    static Set<String> of(
-            Entry person, LDAPConnection connection, LdapServerKind kind, String groupBase, InstantSource time)
-            throws LDAPException {
-        LdapGroupSearch groups = new LdapGroupSearch(connection, kind, new DN(groupBase), time);
+    static Set<String> of(Entry person, LdapUserSearch users, InstantSource time) throws LDAPException {
+        DN groupBase = new DN(users.settings().groupsFrom());
+        LdapGroupSearch groups = new LdapGroupSearch(users.connection(), users.kind(), groupBase, time);
         groups.collectGroups(person);
         return groups.names;
     }
@@ -94,7 +93,8 @@ final class LdapGroupSearch {
         }
         for (int depth = 0; !level.isEmpty(); depth++) {
             if (depth == MAX_NESTING_DEPTH)
-                throw tooMany("groups that are nested more than " + MAX_NESTING_DEPTH + " levels deep");
+                throw limitExceeded(
+                        "a user is in groups that are nested more than " + MAX_NESTING_DEPTH + " levels deep");
             List<DN> parents = new ArrayList<>();
             for (int from = 0; from < level.size(); from += MAX_GROUPS_PER_FILTER) {
                 List<Filter> any = new ArrayList<>();
@@ -161,15 +161,11 @@ final class LdapGroupSearch {
     /// Adds a group, and returns false if the group has been seen before.
     private boolean addGroup(DN group, String... shortNames) throws LDAPException {
         if (!seen.add(group)) return false;
-        if (seen.size() > MAX_GROUPS) throw tooMany("more than " + MAX_GROUPS + " groups");
+        if (seen.size() > MAX_GROUPS) throw limitExceeded("a user is in more than " + MAX_GROUPS + " groups");
         if (!group.isDescendantOf(groupBase, true)) return true;
         names.add(group.toString());
         if (shortNames.length > 0) names.add(shortNames[0]);
         return true;
-    }
-
-    private static LDAPException tooMany(String what) {
-        return limitExceeded("a user is in " + what);
     }
 
     private static LDAPException limitExceeded(String what) {

@@ -53,9 +53,8 @@ final class LdapPasswordCheck {
         DraftBeheraLDAPPasswordPolicy10ErrorType error = policy == null ? null : policy.getErrorType();
         if (error == null) return Optional.empty();
         return switch (error) {
-            case PASSWORD_EXPIRED -> Optional.of(new Verdict.Blocked(Restriction.PASSWORD, "the password has expired"));
-            case CHANGE_AFTER_RESET ->
-                Optional.of(new Verdict.Blocked(Restriction.PASSWORD, "the password must be changed first"));
+            case PASSWORD_EXPIRED -> blocked(Restriction.PASSWORD, "the password has expired");
+            case CHANGE_AFTER_RESET -> blocked(Restriction.PASSWORD, "the password must be changed first");
             case ACCOUNT_LOCKED -> Optional.of(locked());
             default -> Optional.empty();
         };
@@ -65,18 +64,13 @@ final class LdapPasswordCheck {
         Matcher reason = REASON.matcher(diagnosticMessage);
         if (!reason.find()) return Optional.empty();
         return switch (reason.group(1)) {
-            case "530" ->
-                Optional.of(new Verdict.Blocked(
-                        Restriction.ACCOUNT, "the account is not allowed to sign in at this time of day"));
+            case "530" -> blocked(Restriction.ACCOUNT, "the account is not allowed to sign in at this time of day");
             case "531" ->
-                Optional.of(new Verdict.Blocked(
-                        Restriction.ACCOUNT, "the account is only allowed to sign in from specific computers"));
-            case "532" -> Optional.of(new Verdict.Blocked(Restriction.PASSWORD, "the password has expired"));
-            case "533" ->
-                Optional.of(new Verdict.Blocked(Restriction.ACCOUNT, "the account is disabled in the directory"));
-            case "701" ->
-                Optional.of(new Verdict.Blocked(Restriction.ACCOUNT, "the account has expired in the directory"));
-            case "773" -> Optional.of(new Verdict.Blocked(Restriction.PASSWORD, "the password must be changed first"));
+                blocked(Restriction.ACCOUNT, "the account is only allowed to sign in from specific computers");
+            case "532" -> blocked(Restriction.PASSWORD, "the password has expired");
+            case "533" -> blocked(Restriction.ACCOUNT, "the account is disabled in the directory");
+            case "701" -> blocked(Restriction.ACCOUNT, "the account has expired in the directory");
+            case "773" -> blocked(Restriction.PASSWORD, "the password must be changed first");
             case "775" -> Optional.of(locked());
             default -> Optional.empty();
         };
@@ -86,5 +80,9 @@ final class LdapPasswordCheck {
     /// wrong password.
     private static Verdict locked() {
         return new Verdict.Rejected("the account is locked after too many wrong passwords");
+    }
+
+    private static Optional<Verdict> blocked(Restriction restriction, String reason) {
+        return Optional.of(new Verdict.Blocked(restriction, reason));
     }
 }

@@ -51,8 +51,7 @@ public final class LdapProvider implements PasswordProvider {
     }
 
     private Verdict checkCredentials(LDAPConnection connection, Credentials credentials) throws LDAPException {
-        LdapServerKind kind = LdapServerKind.of(connection);
-        LdapUserSearch userSearch = new LdapUserSearch(settings, kind, connection);
+        LdapUserSearch userSearch = new LdapUserSearch(settings, connection);
         return switch (userSearch.findByName(credentials.name())) {
             case Found.Nobody() -> {
                 LdapPasswordCheck.check(connection, decoyDn(), credentials.password());
@@ -66,7 +65,7 @@ public final class LdapProvider implements PasswordProvider {
                 Optional<String> disabledReason = LdapAccountState.disabledReason(entry, time.instant());
                 if (disabledReason.isPresent()) yield new Verdict.Blocked(Restriction.ACCOUNT, disabledReason.get());
                 servers.bindServiceAccount(connection);
-                yield new Verdict.ExternallyAuthenticated(claims(connection, userSearch, kind, entry));
+                yield new Verdict.ExternallyAuthenticated(claims(userSearch, entry));
             }
         };
     }
@@ -81,8 +80,7 @@ public final class LdapProvider implements PasswordProvider {
     }
 
     private Status status(LDAPConnection connection, Subject subject) throws LDAPException {
-        LdapServerKind kind = LdapServerKind.of(connection);
-        LdapUserSearch userSearch = new LdapUserSearch(settings, kind, connection);
+        LdapUserSearch userSearch = new LdapUserSearch(settings, connection);
         return switch (userSearch.findBySubject(subject)) {
             case Found.Nobody() -> new Status.Disabled("the user's entry no longer exists in the directory");
             case Found.Several _ -> new Status.Unknown();
@@ -90,7 +88,7 @@ public final class LdapProvider implements PasswordProvider {
                 Optional<String> disabledReason = LdapAccountState.disabledReason(entry, time.instant());
                 yield disabledReason.isPresent()
                         ? new Status.Disabled(disabledReason.get())
-                        : new Status.Active(claims(connection, userSearch, kind, entry), Optional.empty());
+                        : new Status.Active(claims(userSearch, entry), Optional.empty());
             }
         };
     }
@@ -109,15 +107,14 @@ public final class LdapProvider implements PasswordProvider {
     }
 
     private Optional<String> checkServer(LDAPConnection connection) throws LDAPException {
-        LdapServerKind kind = LdapServerKind.of(connection);
-        LdapUserSearch userSearch = new LdapUserSearch(settings, kind, connection);
+        LdapUserSearch userSearch = new LdapUserSearch(settings, connection);
         Found sample = userSearch.findAny();
         if (sample instanceof Found.Several(var names)) return Optional.of(ambiguousNameMessage(names));
         if (!(sample instanceof Found.One(var entry)))
             return Optional.of("no users were found under `base`; check `filter`, and"
                     + " check that the `bind` account has read permission");
         // This call throws if the user's ID or groups cannot be read, which would also prevent a sign-in.
-        claims(connection, userSearch, kind, entry);
+        claims(userSearch, entry);
         return Optional.empty();
     }
 
@@ -131,15 +128,12 @@ public final class LdapProvider implements PasswordProvider {
     }
 
     private UserLookup lookUpByName(LDAPConnection connection, String name) throws LDAPException {
-        LdapServerKind kind = LdapServerKind.of(connection);
-        LdapUserSearch userSearch = new LdapUserSearch(settings, kind, connection);
+        LdapUserSearch userSearch = new LdapUserSearch(settings, connection);
         return switch (userSearch.findByName(name)) {
             case Found.Nobody() -> new UserLookup.NotFound();
             case Found.Several(var names) -> new UserLookup.Unavailable(ambiguousNameMessage(names));
             case Found.One(var entry) ->
-                new UserLookup.Found(
-                        claims(connection, userSearch, kind, entry),
-                        LdapAccountState.disabledReason(entry, time.instant()));
+                new UserLookup.Found(claims(userSearch, entry), LdapAccountState.disabledReason(entry, time.instant()));
         };
     }
 
@@ -152,15 +146,12 @@ public final class LdapProvider implements PasswordProvider {
         return new DN(new RDN("cn", "carrel-nobody"), new DN(settings.base())).toString();
     }
 
-    private Claims claims(
-            LDAPConnection connection, LdapUserSearch userSearch, LdapServerKind kind, SearchResultEntry entry)
-            throws LDAPException {
-        return new Claims(
-                new Subject(id, idOf(entry, userSearch.idAttributes())),
-                Optional.ofNullable(entry.getAttributeValue(userSearch.usernameAttribute()))
-                        .orElseThrow(() -> unreadable(
-                                entry, userSearch.usernameAttribute(), "set `username` to a different attribute")),
-                Optional.of(LdapGroupSearch.of(entry, connection, kind, settings.groupsFrom(), time)));
+    private Claims claims(LdapUserSearch userSearch, SearchResultEntry entry) throws LDAPException {
+        Subject subject = new Subject(id, idOf(entry, userSearch.idAttributes()));
+        String name = entry.getAttributeValue(userSearch.usernameAttribute());
+        if (name == null)
+            throw unreadable(entry, userSearch.usernameAttribute(), "set `username` to a different attribute");
+        return new Claims(subject, name, Optional.of(LdapGroupSearch.of(entry, userSearch, time)));
     }
 
     private static String idOf(SearchResultEntry entry, List<String> attributes) throws LDAPException {

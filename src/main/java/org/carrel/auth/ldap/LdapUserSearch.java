@@ -19,15 +19,11 @@ import org.carrel.domain.user.Subject;
 
 /// Finds user entries in an LDAP directory. To prevent injection, user input is passed only as a filter value, and is
 /// never concatenated into a filter or a DN.
-final class LdapUserSearch {
+record LdapUserSearch(LdapSettings settings, LdapServerKind kind, LDAPConnection connection) {
     private static final int SEARCH_TIMEOUT_SECONDS = 5;
     private static final int MAX_ENTRIES = 8;
     /// FreeIPA shows every user a second time under this entry, for old clients.
     private static final RDN COMPAT = new RDN("cn", "compat");
-
-    private final LdapSettings settings;
-    private final LdapServerKind kind;
-    private final LDAPConnection connection;
 
     sealed interface Found {
         record One(SearchResultEntry entry) implements Found {}
@@ -38,10 +34,8 @@ final class LdapUserSearch {
         record Several(List<String> names) implements Found {}
     }
 
-    LdapUserSearch(LdapSettings settings, LdapServerKind kind, LDAPConnection connection) {
-        this.settings = settings;
-        this.kind = kind;
-        this.connection = connection;
+    LdapUserSearch(LdapSettings settings, LDAPConnection connection) throws LDAPException {
+        this(settings, LdapServerKind.of(connection), connection);
     }
 
     /// @param enteredName a user name, an email address or, in Active Directory, a name such as `LAB\ada`

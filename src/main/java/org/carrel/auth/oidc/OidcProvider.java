@@ -25,6 +25,7 @@ import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import com.nimbusds.openid.connect.sdk.validators.LogoutTokenValidator;
 import java.io.IOException;
 import java.net.URI;
+import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -162,7 +163,7 @@ public final class OidcProvider implements RedirectProvider {
             return new Verdict.Refused(String.valueOf(refused.getMessage()));
         } catch (IOException failure) {
             return new Verdict.Unreachable(String.valueOf(failure.getMessage()));
-        } catch (BadJOSEException | JOSEException | java.text.ParseException | IllegalArgumentException invalid) {
+        } catch (BadJOSEException | JOSEException | ParseException | IllegalArgumentException invalid) {
             return new Verdict.Refused(String.valueOf(invalid.getMessage()));
         }
     }
@@ -182,7 +183,7 @@ public final class OidcProvider implements RedirectProvider {
     }
 
     private Verdict validateTokens(Discovered provider, SignInAttempt attempt, OIDCTokens response)
-            throws IOException, BadJOSEException, JOSEException, java.text.ParseException {
+            throws IOException, BadJOSEException, JOSEException, ParseException {
         if (!(response.getIDToken() instanceof SignedJWT idToken))
             return new Verdict.Refused("the ID token is missing or not signed");
         JWTClaimsSet claims = idToken.getJWTClaimsSet();
@@ -215,7 +216,7 @@ public final class OidcProvider implements RedirectProvider {
     }
 
     private Verdict checkReauthentication(SignInAttempt attempt, JWTClaimsSet claims, Verdict.Authenticated vouched)
-            throws java.text.ParseException {
+            throws ParseException {
         Date time = claims.getDateClaim("auth_time");
         if (time == null) return new Verdict.Unconfirmed(Optional.of(vouched).filter(_ -> oidc.confirmBySignIn()));
         return time.toInstant().isBefore(attempt.startedAt().minus(MAX_CLOCK_SKEW))
@@ -282,11 +283,7 @@ public final class OidcProvider implements RedirectProvider {
                     oidc.sessionTokens() ? accessToken(response.getAccessToken()) : Optional.empty());
         } catch (TokenEndpoint.RefusedException refused) {
             return RefreshErrors.statusOf(refused, oidc.isOffline());
-        } catch (IOException
-                | BadJOSEException
-                | JOSEException
-                | java.text.ParseException
-                | IllegalArgumentException failed) {
+        } catch (IOException | BadJOSEException | JOSEException | ParseException | IllegalArgumentException failed) {
             return new Status.Unreachable(String.valueOf(failed.getMessage()));
         }
     }
@@ -306,7 +303,7 @@ public final class OidcProvider implements RedirectProvider {
         SignedJWT idToken = null;
         try {
             if (!hint.isEmpty()) idToken = IdTokenHint.unpack(hint);
-        } catch (java.text.ParseException damaged) {
+        } catch (ParseException damaged) {
             // Without a hint, the provider asks which user is signing out.
         }
         return Optional.of(new LogoutRequest(endpoint, idToken, null, client, returnUrl, null, null).toURI());
@@ -322,7 +319,7 @@ public final class OidcProvider implements RedirectProvider {
                 throw new IOException("the logout token has no session ID; set"
                         + " `backchannel_logout_session_required` at the identity provider");
             return claims.getSessionID().getValue();
-        } catch (BadJOSEException | JOSEException | java.text.ParseException invalid) {
+        } catch (BadJOSEException | JOSEException | ParseException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
         }
     }

@@ -22,6 +22,7 @@ import com.nimbusds.openid.connect.sdk.claims.UserInfo;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,12 +68,11 @@ final class TokenEndpoint {
     }
 
     OIDCTokens requestTokens(OIDCProviderMetadata provider, AuthorizationGrant grant) throws IOException {
-        TokenRequest request = secretFile.isPresent()
-                ? new TokenRequest.Builder(
-                                provider.getTokenEndpointURI(), clientAuthentication(provider, secretFile.get()), grant)
-                        .build()
-                : new TokenRequest.Builder(provider.getTokenEndpointURI(), client, grant).build();
-        HTTPResponse response = request.toHTTPRequest().send(http);
+        URI endpoint = provider.getTokenEndpointURI();
+        TokenRequest.Builder request = secretFile.isPresent()
+                ? new TokenRequest.Builder(endpoint, clientAuthentication(provider, secretFile.get()), grant)
+                : new TokenRequest.Builder(endpoint, client, grant);
+        HTTPResponse response = request.build().toHTTPRequest().send(http);
         try {
             TokenResponse parsed = OIDCTokenResponseParser.parse(response);
             if (!parsed.indicatesSuccess())
@@ -80,9 +80,7 @@ final class TokenEndpoint {
             return ((OIDCTokenResponse) parsed.toSuccessResponse()).getOIDCTokens();
         } catch (ParseException invalid) {
             throw new IOException(
-                    provider.getTokenEndpointURI() + " responded with status " + response.getStatusCode()
-                            + " and no token",
-                    invalid);
+                    endpoint + " responded with status " + response.getStatusCode() + " and no token", invalid);
         }
     }
 
@@ -103,18 +101,17 @@ final class TokenEndpoint {
     /// @param subject the subject that the response must have
     /// @return an empty map if the provider has no userinfo endpoint, or if the token is for another API
     Map<String, Object> userInfo(OIDCProviderMetadata provider, AccessToken access, String subject) throws IOException {
-        if (provider.getUserInfoEndpointURI() == null) return Map.of();
-        HTTPResponse response = new UserInfoRequest(provider.getUserInfoEndpointURI(), access)
-                .toHTTPRequest()
-                .send(http);
+        URI endpoint = provider.getUserInfoEndpointURI();
+        if (endpoint == null) return Map.of();
+        HTTPResponse response =
+                new UserInfoRequest(endpoint, access).toHTTPRequest().send(http);
         // Entra ID's endpoint is part of Microsoft Graph, which refuses access tokens for other APIs.
         if (response.getStatusCode() == 401
                 && String.valueOf(response.getBody()).contains("InvalidAuthenticationToken")) return Map.of();
         try {
             UserInfoResponse parsed = UserInfoResponse.parse(response);
             if (!parsed.indicatesSuccess())
-                throw new IOException(
-                        provider.getUserInfoEndpointURI() + " responded with status " + response.getStatusCode());
+                throw new IOException(endpoint + " responded with status " + response.getStatusCode());
             UserInfo info = parsed.toSuccessResponse().getUserInfo();
             if (info == null)
                 throw new IOException("signed userinfo responses are not supported; configure the"
@@ -123,8 +120,7 @@ final class TokenEndpoint {
                 throw new IOException("the userinfo response is for a different user");
             return info.toJSONObject();
         } catch (ParseException invalid) {
-            throw new IOException(
-                    provider.getUserInfoEndpointURI() + " responded with status " + response.getStatusCode(), invalid);
+            throw new IOException(endpoint + " responded with status " + response.getStatusCode(), invalid);
         }
     }
 }

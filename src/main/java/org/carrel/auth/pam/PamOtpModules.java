@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -36,14 +35,11 @@ final class PamOtpModules {
             return Stream.empty(); // PAM itself reports an unreadable file.
         }
         Stream<String> own = names(MODULE, lines);
-        return remainingDepth == 0
-                ? own
-                : Stream.concat(
-                        own,
-                        names(INCLUDE, lines).flatMap(included -> modules(directory, included, remainingDepth - 1)));
+        if (remainingDepth == 0) return own;
+        return Stream.concat(own, names(INCLUDE, lines).flatMap(file -> modules(directory, file, remainingDepth - 1)));
     }
 
     private static Stream<String> names(Pattern pattern, String lines) {
-        return pattern.matcher(lines).results().map((MatchResult found) -> found.group(1));
+        return pattern.matcher(lines).results().map(found -> found.group(1));
     }
 }

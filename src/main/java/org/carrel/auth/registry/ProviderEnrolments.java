@@ -72,7 +72,8 @@ public final class ProviderEnrolments implements Enrolments, AlertSource {
             if (refusal.isPresent()) return refusal.get();
             RegisteredUser user = before.filter(it -> !it.isRemoved())
                     .orElseGet(() -> registry.newAccount(name.get(), Optional.of(claims.subject())));
-            RegisteredUser after = withSignIn(user, claims, refreshToken);
+            RegisteredUser after =
+                    user.with(provided(user, claims, refreshToken)).seen(currentHour());
             if (before.equals(Optional.of(after)) || registry.replace(before, after)) {
                 if (!mapping(claims).equals(GroupMapping.NONE)) missingGroups.recordSignIn(name.get(), claims);
                 return new Enrolled.Accepted(UserRegistry.account(after));
@@ -118,19 +119,12 @@ public final class ProviderEnrolments implements Enrolments, AlertSource {
         };
     }
 
-    private RegisteredUser withSignIn(RegisteredUser user, Claims claims, Optional<String> refreshToken) {
-        return user.with(provided(user, claims, refreshToken)).seen(currentHour());
-    }
-
     /// Returns the user's provider data, updated from the claims. The result equals the stored data if nothing has
     /// changed.
     Provided provided(RegisteredUser user, Claims claims, Optional<String> refreshToken) {
         Provided known = user.provided();
-        return known.confirmed(mappedGroups(claims).orElse(known.groups()), refreshToken, registry.writer());
-    }
-
-    private Optional<Set<String>> mappedGroups(Claims claims) {
-        return claims.groups().map(mapping(claims)::toLocalGroups);
+        Optional<Set<String>> mapped = claims.groups().map(mapping(claims)::toLocalGroups);
+        return known.confirmed(mapped.orElse(known.groups()), refreshToken, registry.writer());
     }
 
     private GroupMapping mapping(Claims claims) {

@@ -71,9 +71,7 @@ final class ProviderUserChecks {
     /// @param assignedUsers selects the users that this node has to check
     void checkDueUsers(Predicate<RegisteredUser> assignedUsers) throws IOException, InterruptedException {
         Map<UserId, RegisteredUser> all = registry.list().stream()
-                .filter(user -> user.subject()
-                        .filter(subject -> subject.provider().equals(provider))
-                        .isPresent())
+                .filter(user -> user.subject().map(Subject::provider).equals(Optional.of(provider)))
                 .filter(assignedUsers)
                 .collect(Collectors.toMap(RegisteredUser::user, user -> user));
         lastSuccess.keySet().retainAll(all.keySet());

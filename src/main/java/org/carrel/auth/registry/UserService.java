@@ -32,12 +32,6 @@ public final class UserService {
     private final Set<ProviderId> proxies;
     private final Set<ProviderId> oidcProviders;
 
-    /// Creates a service that has no OpenID Connect providers.
-    public UserService(
-            UserRegistry registry, UserDirectory usersFile, RemoteUserNames remoteNames, Set<ProviderId> proxies) {
-        this(registry, usersFile, remoteNames, proxies, Set.of());
-    }
-
     /// @param usersFile the users file, whose names are not available to new users
     /// @param remoteNames checks a new name against the users files of other nodes
     /// @param proxies the authenticating proxies, which cannot re-authenticate a user

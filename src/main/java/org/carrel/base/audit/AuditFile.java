@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.FileModes;
 import org.jspecify.annotations.Nullable;
 
@@ -110,9 +111,7 @@ final class AuditFile implements AutoCloseable {
         for (int i = MAX_ROTATED_FILES - 1; i >= 1; i--) shift(numbered(i), numbered(i + 1));
         shift(file, numbered(1));
         FileChannel fresh = ensureOpen();
-        try (FileChannel renames = FileChannel.open(directory)) {
-            renames.force(true);
-        }
+        AtomicFile.sync(directory);
         return fresh;
     }
 

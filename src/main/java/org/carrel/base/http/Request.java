@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.carrel.domain.access.Credential;
 import org.carrel.domain.access.Requester;
 import org.carrel.domain.machine.AddressRange;
@@ -51,10 +52,8 @@ public interface Request {
     /// Returns whether the request has no proxy headers. The address of a forwarded request is not trusted, because
     /// all clients behind an undeclared proxy share one address.
     private static boolean isDirect(RequestHead head) {
-        return head.header("X-Forwarded-For").isEmpty()
-                && head.header("Forwarded").isEmpty()
-                && head.header("X-Real-IP").isEmpty()
-                && head.header("Via").isEmpty();
+        return Stream.of("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
+                .allMatch(name -> head.header(name).isEmpty());
     }
 
     /// Returns the body as a stream of at most `GatewayLimits.pageBodyBytes`. Reading throws an exception if the

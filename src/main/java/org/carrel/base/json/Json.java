@@ -27,7 +27,6 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.user.AccountId;
@@ -200,8 +199,7 @@ public final class Json {
 
     private static String names(Collection<Object> known) {
         if (known == null || known.isEmpty()) return "none";
-        return known.stream().map(String::valueOf).collect(Collectors.toCollection(TreeSet::new)).stream()
-                .collect(Collectors.joining(", "));
+        return known.stream().map(String::valueOf).distinct().sorted().collect(Collectors.joining(", "));
     }
 
     private static String describeField(JsonMappingException wrong) {

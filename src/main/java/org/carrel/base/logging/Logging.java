@@ -83,14 +83,7 @@ public final class Logging {
         root.detachAndStopAllAppenders();
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
         console.setTarget("System.err");
-        add(
-                root,
-                console,
-                CONSOLE,
-                switch (format) {
-                    case PLAIN -> new PlainLogEncoder();
-                    case JSON -> new JsonLogEncoder();
-                });
+        add(root, console, CONSOLE, format == Format.JSON ? new JsonLogEncoder() : new PlainLogEncoder());
         root.setLevel(level);
         context.resetTurboFilterList();
         context.addTurboFilter(new StartupHeartbeatLogFilter(System::nanoTime));

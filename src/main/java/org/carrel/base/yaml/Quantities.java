@@ -98,4 +98,13 @@ public final class Quantities {
     private static String part(long amount, String unit) {
         return amount == 0 ? "" : amount + unit;
     }
+
+    /// Parses a duration from `min` to `max`.
+    /// @param alternative follows the range in the error message, such as ", or never"
+    public static Duration durationBetween(String text, Duration min, Duration max, String alternative) {
+        Duration duration = duration(text);
+        if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0)
+            throw new InvalidValueException("must be from " + format(min) + " to " + format(max) + alternative, text);
+        return duration;
+    }
 }

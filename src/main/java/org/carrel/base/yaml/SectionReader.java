@@ -35,10 +35,6 @@ public final class SectionReader {
         this.findings = findings;
     }
 
-    SourcePosition position() {
-        return fields.where();
-    }
-
     /// Returns the position of the setting's value, or of the section if the setting is absent.
     SourcePosition position(String key) {
         return fields.get(key).map(SettingsTree::where).orElse(fields.where());
@@ -65,6 +61,11 @@ public final class SectionReader {
     public void error(String key, String message) {
         known.add(key);
         findings.error(position(key), nameOf(key) + " " + message);
+    }
+
+    /// Reports the error for each of the keys that is present.
+    public void forbid(List<String> keys, String message) {
+        for (String key : keys) if (has(key)) error(key, message);
     }
 
     public void warning(String key, String message) {
@@ -131,29 +132,20 @@ public final class SectionReader {
     }
 
     public Duration duration(String key, Duration min, Duration max, Duration defaultValue) {
-        return value(key, word -> {
-                    Duration duration = Quantities.duration(word);
-                    if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0)
-                        throw new InvalidValueException(
-                                "must be from " + Quantities.format(min) + " to " + Quantities.format(max), word);
-                    return duration;
-                })
+        return value(key, word -> Quantities.durationBetween(word, min, max, ""))
                 .orElse(defaultValue);
     }
 
     /// Reads a duration, and returns empty for the value `never`.
     public Optional<Duration> durationOrNever(String key, Optional<Duration> defaultValue) {
-        return value(
-                        key,
-                        word -> word.equals("never")
-                                ? Optional.<Duration>empty()
-                                : Optional.of(positive(Quantities.duration(word), word)))
-                .orElse(defaultValue);
+        return value(key, SectionReader::positiveOrNever).orElse(defaultValue);
     }
 
-    private static Duration positive(Duration duration, String word) {
+    private static Optional<Duration> positiveOrNever(String word) {
+        if (word.equals("never")) return Optional.empty();
+        Duration duration = Quantities.duration(word);
         if (duration.isZero()) throw new InvalidValueException("must be a duration greater than 0, or `never`", word);
-        return duration;
+        return Optional.of(duration);
     }
 
     public long bytes(String key, long min, long max, long defaultValue) {
@@ -197,23 +189,11 @@ public final class SectionReader {
 
     /// Reads a command's arguments, which must be written as a list.
     public List<String> arguments(String key) {
-        return tree(key)
-                .map(tree -> switch (tree) {
-                    case Items items -> items(key, items, Function.identity());
-                    case Text text -> {
-                        error(
-                                key,
-                                "must be a list such as ["
-                                        + String.join(", ", text.value().strip().split("\\s+"))
-                                        + "], because the command is not run by a shell");
-                        yield List.<String>of();
-                    }
-                    case Fields other -> {
-                        error(key, "must be a list, not " + other.describe());
-                        yield List.<String>of();
-                    }
-                })
-                .orElse(List.of());
+        if (!(tree(key).orElse(null) instanceof Text text))
+            return list(key, Function.identity()).orElse(List.of());
+        String arguments = String.join(", ", text.value().strip().split("\\s+"));
+        error(key, "must be a list such as [" + arguments + "], because the command is not run by a shell");
+        return List.of();
     }
 
     /// Reads a section that maps arbitrary names to strings.
@@ -258,8 +238,7 @@ public final class SectionReader {
 
     /// Returns the position of the key, as opposed to its value.
     public SourcePosition keyPosition(String key) {
-        SourcePosition position = fields.keyPositions().get(key);
-        return position == null ? fields.where() : position;
+        return fields.keyPositions().getOrDefault(key, fields.where());
     }
 
     /// Reports every key that was never read as an error.

@@ -72,9 +72,7 @@ public sealed interface SettingsTree {
         public Fields with(List<String> path, SettingsTree value) {
             String key = path.getFirst();
             if (path.size() == 1) return with(key, value);
-            Fields inner = get(key).filter(Fields.class::isInstance)
-                    .map(Fields.class::cast)
-                    .orElse(Fields.empty(value.where()));
+            Fields inner = values.get(key) instanceof Fields existing ? existing : Fields.empty(value.where());
             return with(key, inner.with(path.subList(1, path.size()), value));
         }
 

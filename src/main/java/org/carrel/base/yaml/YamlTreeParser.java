@@ -100,18 +100,10 @@ public final class YamlTreeParser {
         return document(text, sourceName, findings).flatMap(settingsTree -> section(settingsTree, findings));
     }
 
-    private static Optional<Fields> section(SettingsTree settingsTree, SettingsReport.Collector findings) {
-        return switch (settingsTree) {
-            case Fields fields -> Optional.of(fields);
-            case Text nothing when nothing.isNull() -> Optional.of(Fields.empty(nothing.where()));
-            case Text other -> notASection(other, findings);
-            case Items other -> notASection(other, findings);
-        };
-    }
-
-    private static Optional<Fields> notASection(SettingsTree settingsTree, SettingsReport.Collector findings) {
-        findings.error(
-                settingsTree.where(), "the file must contain \"key: value\" lines, not " + settingsTree.describe());
+    private static Optional<Fields> section(SettingsTree tree, SettingsReport.Collector findings) {
+        if (tree instanceof Fields fields) return Optional.of(fields);
+        if (tree instanceof Text text && text.isNull()) return Optional.of(Fields.empty(text.where()));
+        findings.error(tree.where(), "the file must contain \"key: value\" lines, not " + tree.describe());
         return Optional.empty();
     }
 

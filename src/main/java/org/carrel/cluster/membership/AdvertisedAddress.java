@@ -4,12 +4,9 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /// Selects the IPv4 address at which other nodes reach this machine, if none is configured. The address of the default
@@ -22,7 +19,7 @@ final class AdvertisedAddress {
     static InetAddress choose() throws IOException {
         Optional<String> defaultName = defaultInterface();
         Optional<InetAddress> found = Optional.empty();
-        for (NetworkInterface network : interfaces()) {
+        for (NetworkInterface network : NetworkInterface.networkInterfaces().toList()) {
             Optional<InetAddress> address = address(network);
             if (address.isEmpty() || !network.isUp() || network.isLoopback()) continue;
             if (defaultName.filter(network.getName()::equals).isPresent()) return address.get();
@@ -33,10 +30,6 @@ final class AdvertisedAddress {
 
     static boolean isLocal(InetAddress address) throws IOException {
         return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-    }
-
-    private static List<NetworkInterface> interfaces() throws SocketException {
-        return Collections.list(NetworkInterface.getNetworkInterfaces());
     }
 
     private static Optional<InetAddress> address(NetworkInterface network) {

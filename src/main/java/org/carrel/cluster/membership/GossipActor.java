@@ -57,26 +57,22 @@ final class GossipActor {
             subscribeToClusterEvents(context, MemberEvent.class);
             subscribeToClusterEvents(context, ReachabilityEvent.class);
             SelfUniqueAddress own = DistributedData.get(context.getSystem()).selfUniqueAddress();
-            return DistributedData.withReplicatorMessageAdapter(
-                    (ReplicatorMessageAdapter<Command, LWWMap<String, String>> replicator) -> Behaviors.receive(
-                                    Command.class)
-                            .onMessage(Command.Publish.class, publish -> {
-                                publish(replicator, self, own, publish);
-                                return Behaviors.same();
-                            })
-                            .onMessage(
-                                    Command.SubscribeTo.class, subscriptionHandler(replicator, new HashSet<>())::handle)
-                            .onMessage(Command.Received.class, received -> {
-                                entriesByNode.put(
-                                        received.node(), new NodeEntries(received.entries(), System.nanoTime()));
-                                return Behaviors.same();
-                            })
-                            .onMessage(Command.MembersChanged.class, _ -> {
-                                onMembersChanged.run();
-                                return Behaviors.same();
-                            })
-                            .onMessage(Command.NoOp.class, _ -> Behaviors.same())
-                            .build());
+            Set<NodeId> subscribed = new HashSet<>();
+            return DistributedData.<Command, LWWMap<String, String>>withReplicatorMessageAdapter(replicator ->
+                    Behaviors.receiveMessage(command -> {
+                        switch (command) {
+                            case Command.Publish publish -> publish(replicator, self, own, publish);
+                            case Command.SubscribeTo(var nodes) -> {
+                                for (NodeId node : nodes)
+                                    if (subscribed.add(node)) replicator.subscribe(key(node), GossipActor::toCommand);
+                            }
+                            case Command.Received(var node, var entries) ->
+                                entriesByNode.put(node, new NodeEntries(entries, System.nanoTime()));
+                            case Command.MembersChanged() -> onMembersChanged.run();
+                            case Command.NoOp() -> {}
+                        }
+                        return Behaviors.same();
+                    }));
         });
     }
 
@@ -84,19 +80,6 @@ final class GossipActor {
             ActorContext<Command> context, Class<E> kind) {
         ActorRef<E> adapter = context.messageAdapter(kind, _ -> new Command.MembersChanged());
         Cluster.get(context.getSystem()).subscriptions().tell(Subscribe.create(adapter, kind));
-    }
-
-    private interface SubscriptionHandler {
-        Behavior<Command> handle(Command.SubscribeTo command);
-    }
-
-    private static SubscriptionHandler subscriptionHandler(
-            ReplicatorMessageAdapter<Command, LWWMap<String, String>> replicator, Set<NodeId> subscribed) {
-        return command -> {
-            for (NodeId node : command.nodes())
-                if (subscribed.add(node)) replicator.subscribe(key(node), GossipActor::toCommand);
-            return Behaviors.same();
-        };
     }
 
     /// Converts a subscription update to an actor message. Pekko uses a single message adapter for all

@@ -1,6 +1,6 @@
 package org.carrel.cluster.membership;
 
-import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -110,10 +110,8 @@ final class MemberStates {
         ParsedGossip before = parsed.get(id);
         if (before != null && before.gossip() == newest) return before.hint();
         NodeGossip parser = before == null ? new NodeGossip() : before.parser();
-        Optional<Hint> hint = parser.read(
-                newest.entries(),
-                name,
-                time.instant().minus(Duration.ofNanos(Math.max(0, System.nanoTime() - newest.atNanos()))));
+        Instant receivedAt = time.instant().minusNanos(Math.max(0, System.nanoTime() - newest.atNanos()));
+        Optional<Hint> hint = parser.read(newest.entries(), name, receivedAt);
         if (hint.isEmpty() && (before == null || before.hint().isPresent()))
             log.warn("a node sent invalid status information node={} id={}", name, id);
         parsed.put(id, new ParsedGossip(parser, newest, hint));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,7 +110,7 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
         String lastFailure = "";
         while (!closed) {
             try {
-                InetAddress address = address();
+                InetAddress address = address(parts.settings());
                 peerDiscovery.setAddress(address);
                 runOnce(address);
                 retryDelay = INITIAL_RETRY_DELAY;
@@ -121,9 +122,7 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
                             "could not start the cluster membership service; will retry cause=\"{}\"",
                             failed.getMessage());
                 lastFailure = failed.toString();
-                retryDelay = retryDelay.multipliedBy(2).compareTo(MAX_RETRY_DELAY) > 0
-                        ? MAX_RETRY_DELAY
-                        : retryDelay.multipliedBy(2);
+                retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
             } catch (InterruptedException e) {
                 break; // Only Carrel itself interrupts this thread.
             }
@@ -131,10 +130,6 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
         }
         peerDiscovery.close();
         pauseDetector.close();
-    }
-
-    private InetAddress address() throws IOException {
-        return address(parts.settings());
     }
 
     /// Returns the address at which other nodes reach this node. If the settings specify none, one of the machine's

@@ -81,36 +81,16 @@ final class MembershipFile {
     }
 
     private boolean parseEntry(String key, String value, List<Candidate> found) {
-        switch (key) {
-            case "run" -> {
-                if (!value.matches("\\d{1,9}")) return false;
-                run = Long.parseLong(value);
-            }
-            case "island" -> {
-                if (!value.matches("[0-9a-z-]{1,64}")) return false;
-                island = Optional.of(value);
-            }
-            case "door" -> {
-                if (found.size() >= MAX_PEERS) return false;
-                try {
-                    found.add(Candidate.of(value));
-                } catch (IllegalArgumentException invalid) {
-                    return false;
-                }
-            }
-            case "member" -> {
-                if (members.size() >= MAX_PEERS) return false;
-                try {
-                    members.add(new NodeName(value));
-                } catch (IllegalArgumentException invalid) {
-                    return false;
-                }
-            }
-            default -> {
-                return false;
-            }
+        try {
+            if (key.equals("run") && value.matches("\\d{1,9}")) run = Long.parseLong(value);
+            else if (key.equals("island") && value.matches("[0-9a-z-]{1,64}")) island = Optional.of(value);
+            else if (key.equals("door") && found.size() < MAX_PEERS) found.add(Candidate.of(value));
+            else if (key.equals("member") && members.size() < MAX_PEERS) members.add(new NodeName(value));
+            else return false;
+            return true;
+        } catch (IllegalArgumentException invalid) {
+            return false;
         }
-        return true;
     }
 
     synchronized Optional<String> island() {

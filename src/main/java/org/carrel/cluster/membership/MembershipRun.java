@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.carrel.base.Threads;
 import org.carrel.cluster.membership.PekkoCluster.MemberInfo;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.machine.NodeId;
@@ -219,7 +220,7 @@ final class MembershipRun {
 
     private void probe(Candidate candidate, MembershipClaim own) {
         candidates.onProbeStarted(candidate);
-        Thread.ofVirtual().name("probe " + candidate).start(() -> {
+        Threads.start("probe " + candidate, () -> {
             Optional<MembershipClaim> answer = Optional.empty();
             try {
                 MembershipClaim claim = parts.network().probes().ask(candidate, own);
@@ -227,8 +228,6 @@ final class MembershipRun {
                 else answer = Optional.of(claim);
             } catch (IOException | RuntimeException failure) {
                 log.debug("could not probe peer peer={} cause={}", candidate, failure.toString());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
             } finally {
                 candidates.onProbeFinished(candidate, answer);
             }
@@ -252,7 +251,7 @@ final class MembershipRun {
             publishedAt = now;
             publishedVersion = version;
             publishStatus(others);
-            removeDepartedMembers(members);
+            for (MemberInfo departed : departedMembers(members)) pekkoCluster.markDown(departed.address());
             if (parts.settings().address().isEmpty() && !AdvertisedAddress.isLocal(address)) {
                 log.info("this node's address has changed old_address={}", address.getHostAddress());
                 finished = true;
@@ -281,22 +280,15 @@ final class MembershipRun {
         for (OtherNode other : others.values())
             other.phi().ifPresent(phi -> phiByNode.put(other.id(), Math.round(phi.value() * 100) / 100.0));
         Membership.Advertisement advertisement = parts.advertisement().get();
-        Map<String, String> entries = nodeGossip.entries(
-                parts.localViews().current(),
-                new NodeGossip.NodeDetails(
-                        peerAddress,
-                        advertisement.labels(),
-                        advertisement.apps(),
-                        advertisement.roles(),
-                        advertisement.homes()),
-                phiByNode,
-                ++heartbeat);
+        NodeGossip.NodeDetails details = new NodeGossip.NodeDetails(
+                peerAddress,
+                advertisement.labels(),
+                advertisement.apps(),
+                advertisement.roles(),
+                advertisement.homes());
+        Map<String, String> entries = nodeGossip.entries(parts.localViews().current(), details, phiByNode, ++heartbeat);
         if (!entries.equals(publishedEntries)) pekkoCluster.publish(entries, minTimestamp);
         publishedEntries = entries;
-    }
-
-    private void removeDepartedMembers(List<MemberInfo> members) {
-        for (MemberInfo other : departedMembers(members)) pekkoCluster.markDown(other.address());
     }
 
     /// Returns the unreachable members that will not come back, because they have rejoined under another address or

@@ -142,14 +142,9 @@ final class PeerCandidates {
         long now = System.nanoTime();
         Map<Candidate, ProbeStatus> all = new HashMap<>();
         entries.forEach((candidate, entry) -> {
-            if (!excluded.contains(candidate))
-                all.put(
-                        candidate,
-                        new ProbeStatus(
-                                entry.known,
-                                entry.failedProbes,
-                                entry.probedAt.map(at -> Duration.ofNanos(now - at)),
-                                entry.pending));
+            if (excluded.contains(candidate)) return;
+            Optional<Duration> sinceProbe = entry.probedAt.map(at -> Duration.ofNanos(now - at));
+            all.put(candidate, new ProbeStatus(entry.known, entry.failedProbes, sinceProbe, entry.pending));
         });
         return all;
     }

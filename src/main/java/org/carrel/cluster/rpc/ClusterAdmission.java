@@ -1,5 +1,7 @@
 package org.carrel.cluster.rpc;
 
+import static org.carrel.cluster.rpc.NodeMessageCodec.requireField;
+
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -78,10 +80,8 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
             return switch (response.verdict()) {
                 case "open" -> open(peer, accessRequest, request, response);
                 case "not-yet" ->
-                    new Verdict.NotYet(
-                            NodeMessageCodec.session(NodeMessageCodec.requireField(response.session(), "session")));
-                case "gone" ->
-                    new Verdict.Gone(NodeMessageCodec.end(NodeMessageCodec.requireField(response.end(), "end")));
+                    new Verdict.NotYet(NodeMessageCodec.session(requireField(response.session(), "session")));
+                case "gone" -> new Verdict.Gone(NodeMessageCodec.end(requireField(response.end(), "end")));
                 default -> new Verdict.Absent();
             };
         } catch (IOException | IllegalArgumentException unreached) {
@@ -108,14 +108,14 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
             AccessRequest accessRequest,
             NodeMessages.Admit request,
             NodeMessages.Admitted response) {
-        List<Header> inject = NodeMessageCodec.requireField(response.inject(), "inject").stream()
+        List<Header> inject = requireField(response.inject(), "inject").stream()
                 .map(field -> new Header(field.name(), field.value()))
                 .toList();
         return new Verdict.Open(
                 new SessionRoute.Remote(peer, prefaceRequest(accessRequest)),
-                NodeMessageCodec.rules(NodeMessageCodec.requireField(response.rules(), "rules")),
+                NodeMessageCodec.rules(requireField(response.rules(), "rules")),
                 inject,
-                reports.hold(peer, NodeMessageCodec.requireField(response.lease(), "lease"), request),
+                reports.hold(peer, requireField(response.lease(), "lease"), request),
                 Optional.empty(),
                 Optional.ofNullable(response.freshSeconds()).map(Duration::ofSeconds));
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Gatherers;
 import org.carrel.base.Threads;
 import org.carrel.cluster.rpc.NodeMessages.LeaseUse;
 import org.carrel.cluster.transport.PeerCalls;
@@ -68,11 +69,9 @@ final class LeaseReporter implements AutoCloseable {
     }
 
     private static List<List<RemoteLease>> batches(Set<RemoteLease> leases) {
-        List<RemoteLease> all = List.copyOf(leases);
-        List<List<RemoteLease>> batches = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += BATCH_SIZE)
-            batches.add(all.subList(from, Math.min(all.size(), from + BATCH_SIZE)));
-        return batches;
+        return List.copyOf(leases).stream()
+                .gather(Gatherers.windowFixed(BATCH_SIZE))
+                .toList();
     }
 
     private void sendReport(SocketAddress peer, List<RemoteLease> leases) throws IOException, InterruptedException {

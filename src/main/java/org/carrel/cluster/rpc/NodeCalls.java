@@ -26,35 +26,23 @@ final class NodeCalls {
 
     // Sessions
 
-    static final NodeCall<NodeMessages.Admit, NodeMessages.Admitted> ADMIT = register(
-            "/v1/admit", GATEWAYS, ANY, NodeMessages.Admit.class, NodeMessages.Admitted.class, NodeServer::admit);
-    static final NodeCall<NodeMessages.Leases, NodeMessages.EndedLeases> LEASES = register(
-            "/v1/leases", GATEWAYS, ANY, NodeMessages.Leases.class, NodeMessages.EndedLeases.class, NodeServer::leases);
-    static final NodeCall<NodeMessages.SessionsRequest, NodeMessages.SessionsResponse> SESSIONS = register(
+    static final NodeCall<NodeMessages.Admit, NodeMessages.Admitted> ADMIT =
+            fromGateways("/v1/admit", NodeMessages.Admit.class, NodeMessages.Admitted.class, NodeServer::admit);
+    static final NodeCall<NodeMessages.Leases, NodeMessages.EndedLeases> LEASES =
+            fromGateways("/v1/leases", NodeMessages.Leases.class, NodeMessages.EndedLeases.class, NodeServer::leases);
+    static final NodeCall<NodeMessages.SessionsRequest, NodeMessages.SessionsResponse> SESSIONS = fromGateways(
             "/v1/sessions",
-            GATEWAYS,
-            ANY,
             NodeMessages.SessionsRequest.class,
             NodeMessages.SessionsResponse.class,
             NodeServer::sessions);
-    static final NodeCall<PlacementMessages.Call, PlacementMessages.Answer> PLACE = register(
-            "/v1/place",
-            GATEWAYS,
-            ANY,
-            PlacementMessages.Call.class,
-            PlacementMessages.Answer.class,
-            NodeServer::place);
-    static final NodeCall<NodeMessages.Stop, NodeMessages.MaybeSession> STOP = register(
-            "/v1/stop", GATEWAYS, ANY, NodeMessages.Stop.class, NodeMessages.MaybeSession.class, NodeServer::stop);
-    static final NodeCall<NodeMessages.Extend, NodeMessages.MaybeSession> EXTEND = register(
-            "/v1/extend",
-            GATEWAYS,
-            ANY,
-            NodeMessages.Extend.class,
-            NodeMessages.MaybeSession.class,
-            NodeServer::extend);
-    static final NodeCall<ShareMessages.Call, ShareMessages.Answer> SHARE = register(
-            "/v1/share", GATEWAYS, ANY, ShareMessages.Call.class, ShareMessages.Answer.class, NodeServer::share);
+    static final NodeCall<PlacementMessages.Call, PlacementMessages.Answer> PLACE =
+            fromGateways("/v1/place", PlacementMessages.Call.class, PlacementMessages.Answer.class, NodeServer::place);
+    static final NodeCall<NodeMessages.Stop, NodeMessages.MaybeSession> STOP =
+            fromGateways("/v1/stop", NodeMessages.Stop.class, NodeMessages.MaybeSession.class, NodeServer::stop);
+    static final NodeCall<NodeMessages.Extend, NodeMessages.MaybeSession> EXTEND =
+            fromGateways("/v1/extend", NodeMessages.Extend.class, NodeMessages.MaybeSession.class, NodeServer::extend);
+    static final NodeCall<ShareMessages.Call, ShareMessages.Answer> SHARE =
+            fromGateways("/v1/share", ShareMessages.Call.class, ShareMessages.Answer.class, NodeServer::share);
     /// Pushes an access token to a session's node. Nodes cannot request tokens, so a node receives tokens only for
     /// the users whose sessions it runs.
     static final NodeCall<NodeMessages.AccessToken, Nothing> ACCESS_TOKEN = register(
@@ -65,18 +53,14 @@ final class NodeCalls {
             Nothing.class,
             NodeServer::accessToken);
     static final NodeCall<NodeMessages.Log, NodeMessages.Lines> LOG =
-            register("/v1/log", GATEWAYS, ANY, NodeMessages.Log.class, NodeMessages.Lines.class, NodeServer::log);
-    static final NodeCall<RemoteWrittenFiles.ReportsRequest, RemoteWrittenFiles.Reports> WRITTEN_FILES = register(
+            fromGateways("/v1/log", NodeMessages.Log.class, NodeMessages.Lines.class, NodeServer::log);
+    static final NodeCall<RemoteWrittenFiles.ReportsRequest, RemoteWrittenFiles.Reports> WRITTEN_FILES = fromGateways(
             "/v1/written-files",
-            GATEWAYS,
-            ANY,
             RemoteWrittenFiles.ReportsRequest.class,
             RemoteWrittenFiles.Reports.class,
             NodeServer::writtenFiles);
-    static final NodeCall<RemoteWrittenFiles.PieceRequest, RemoteWrittenFiles.Piece> WRITTEN_PIECE = register(
+    static final NodeCall<RemoteWrittenFiles.PieceRequest, RemoteWrittenFiles.Piece> WRITTEN_PIECE = fromGateways(
             "/v1/written-files/piece",
-            GATEWAYS,
-            ANY,
             RemoteWrittenFiles.PieceRequest.class,
             RemoteWrittenFiles.Piece.class,
             NodeServer::writtenPiece);
@@ -84,32 +68,20 @@ final class NodeCalls {
     // Node administration
 
     static final NodeCall<NodeMessages.Drain, Nothing> DRAIN =
-            register("/v1/drain", GATEWAYS, ANY, NodeMessages.Drain.class, Nothing.class, NodeServer::drain);
+            fromGateways("/v1/drain", NodeMessages.Drain.class, Nothing.class, NodeServer::drain);
     static final NodeCall<Nothing, NodeMessages.Clock> CLOCK =
-            register("/v1/clock", GATEWAYS, ANY, Nothing.class, NodeMessages.Clock.class, NodeServer::clock);
-    static final NodeCall<NodeMessages.ChangeMetadata, NodeMessages.MetadataResponse> METADATA = register(
+            fromGateways("/v1/clock", Nothing.class, NodeMessages.Clock.class, NodeServer::clock);
+    static final NodeCall<NodeMessages.ChangeMetadata, NodeMessages.MetadataResponse> METADATA = fromGateways(
             "/v1/metadata",
-            GATEWAYS,
-            ANY,
             NodeMessages.ChangeMetadata.class,
             NodeMessages.MetadataResponse.class,
             NodeServer::metadata);
-    static final NodeCall<NodeMessages.ServiceRequest, NodeMessages.ServiceResponse> SERVICE = register(
-            "/v1/service",
-            GATEWAYS,
-            ANY,
-            NodeMessages.ServiceRequest.class,
-            NodeMessages.ServiceResponse.class,
-            NodeServer::service);
-    static final NodeCall<HistoryMessages.Query, HistoryMessages.Found> HISTORY = register(
-            "/v1/history",
-            GATEWAYS,
-            ANY,
-            HistoryMessages.Query.class,
-            HistoryMessages.Found.class,
-            NodeServer::history);
-    static final NodeCall<AuditMessages.Query, AuditMessages.Found> AUDIT = register(
-            "/v1/audit", GATEWAYS, ANY, AuditMessages.Query.class, AuditMessages.Found.class, NodeServer::audit);
+    static final NodeCall<NodeMessages.ServiceRequest, NodeMessages.ServiceResponse> SERVICE = fromGateways(
+            "/v1/service", NodeMessages.ServiceRequest.class, NodeMessages.ServiceResponse.class, NodeServer::service);
+    static final NodeCall<HistoryMessages.Query, HistoryMessages.Found> HISTORY =
+            fromGateways("/v1/history", HistoryMessages.Query.class, HistoryMessages.Found.class, NodeServer::history);
+    static final NodeCall<AuditMessages.Query, AuditMessages.Found> AUDIT =
+            fromGateways("/v1/audit", AuditMessages.Query.class, AuditMessages.Found.class, NodeServer::audit);
 
     // Shared state
     /// Fetches changes to the replicated store. Each record type decides which of its records an agent may send and
@@ -119,15 +91,10 @@ final class NodeCalls {
 
     // Credentials
 
-    static final NodeCall<NodeMessages.Promise, NodeMessages.MaybeText> PROMISE = register(
-            "/v1/promise",
-            GATEWAYS,
-            ANY,
-            NodeMessages.Promise.class,
-            NodeMessages.MaybeText.class,
-            NodeServer::promise);
-    static final NodeCall<NodeMessages.Redeem, NodeMessages.MaybeText> REDEEM = register(
-            "/v1/redeem", GATEWAYS, ANY, NodeMessages.Redeem.class, NodeMessages.MaybeText.class, NodeServer::redeem);
+    static final NodeCall<NodeMessages.Promise, NodeMessages.MaybeText> PROMISE =
+            fromGateways("/v1/promise", NodeMessages.Promise.class, NodeMessages.MaybeText.class, NodeServer::promise);
+    static final NodeCall<NodeMessages.Redeem, NodeMessages.MaybeText> REDEEM =
+            fromGateways("/v1/redeem", NodeMessages.Redeem.class, NodeMessages.MaybeText.class, NodeServer::redeem);
     static final NodeCall<LegacyCursor, LegacyCredentials.Response> LEGACY_CREDENTIALS = registerLegacy(
             LegacyCredentials.PATH, GATEWAYS, GATEWAYS, LegacyCursor.class, LegacyCredentials.Response.class);
 
@@ -146,10 +113,8 @@ final class NodeCalls {
             NodeServer::fileUsers);
 
     /// Looks up the system account that would run a user's sessions on the responding node.
-    static final NodeCall<NodeMessages.AccountRequest, NodeMessages.AccountResponse> ACCOUNT = register(
+    static final NodeCall<NodeMessages.AccountRequest, NodeMessages.AccountResponse> ACCOUNT = fromGateways(
             "/v1/users/account",
-            GATEWAYS,
-            ANY,
             NodeMessages.AccountRequest.class,
             NodeMessages.AccountResponse.class,
             NodeServer::account);
@@ -166,6 +131,12 @@ final class NodeCalls {
             register("/v1/renew", ANY, ANY, NodeMessages.Renew.class, NodeMessages.Renewed.class, NodeServer::renew);
 
     private NodeCalls() {}
+
+    /// Registers a call that only gateways may make, and that any node answers.
+    private static <Q, A> NodeCall<Q, A> fromGateways(
+            String path, Class<Q> request, Class<A> response, Handler<Q, A> handler) {
+        return register(path, GATEWAYS, ANY, request, response, handler);
+    }
 
     private static <Q, A> NodeCall<Q, A> register(
             String path,

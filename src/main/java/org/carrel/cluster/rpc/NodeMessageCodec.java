@@ -60,15 +60,12 @@ public final class NodeMessageCodec {
                 some.map(NodeMessageCodec::toJson).orElse(null);
             case Ready(var some) -> toJson(some);
             case Draining(var some, var deadline, var because) -> toJson(some);
-            case Reserved reserved -> null;
-            case Ended ended -> null;
+            case Reserved _, Ended _ -> null;
         };
         EndJson end = switch (session.state()) {
             case Draining(var some, var deadline, var because) -> toJson(because);
             case Ended(var because, var at) -> toJson(because);
-            case Reserved reserved -> null;
-            case Starting starting -> null;
-            case Ready ready -> null;
+            case Reserved _, Starting _, Ready _ -> null;
         };
         return new SessionJson(
                 session.id().value(),

@@ -235,12 +235,9 @@ public final class NodeServer implements PeerCallRegistry, AutoCloseable {
         LegacyCall<Q, A> call = (LegacyCall<Q, A>) parts.legacy()
                 .call(path)
                 .orElseThrow(() -> new IllegalArgumentException("this node does not support the call " + path));
+        boolean isGateway = peer.roles().contains(Role.GATEWAY);
         return call.handle(
-                new LegacyCall.Caller(
-                        peer.node(),
-                        peer.roles().contains(Role.GATEWAY),
-                        parts.trust().node()),
-                request);
+                new LegacyCall.Caller(peer.node(), isGateway, parts.trust().node()), request);
     }
 
     /// Returns this node's implementation of a feature's interface, for the feature's call handlers.

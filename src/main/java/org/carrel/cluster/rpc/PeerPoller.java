@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.carrel.base.Threads;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.transport.MissingPeerRoleException;
 import org.carrel.cluster.transport.PeerUnavailableException;
@@ -99,11 +100,9 @@ final class PeerPoller implements AutoCloseable {
     }
 
     private Thread startPolling(SocketAddress peer) {
-        return Thread.ofVirtual().name(name + " of " + peer).start(() -> {
+        return Threads.start(name + " of " + peer, () -> {
             try {
                 follow(peer, pollFactory.apply(peer));
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
             } finally {
                 reachability.stopped(peer, name);
             }

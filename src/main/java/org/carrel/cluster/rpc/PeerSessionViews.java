@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.HashTrie;
@@ -229,15 +230,11 @@ public final class PeerSessionViews implements Views, AutoCloseable {
             learned.put(session.id(), new Learned(peer, session, System.nanoTime() + LEARNED_NANOS));
             PeerState before = known.getOrDefault(
                     peer, new PeerState(Optional.empty(), HashTrie.empty(), Map.of(), Map.of(), true, time.instant()));
-            put(
+            Map<SessionId, Session> sessions = withLearned(peer, before.reported);
+            known = known.with(
                     peer,
                     new PeerState(
-                            before.node,
-                            before.reported,
-                            withLearned(peer, before.reported),
-                            before.samples,
-                            before.isResponding,
-                            before.since));
+                            before.node, before.reported, sessions, before.samples, before.isResponding, before.since));
         }
         refresh();
     }
@@ -253,19 +250,11 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         return sessions;
     }
 
-    private void put(SocketAddress peer, PeerState neighbour) {
-        known = known.with(peer, neighbour);
-    }
-
-    private interface Change {
-        PeerState of(PeerState before);
-    }
-
-    private void update(SocketAddress peer, Change change) {
+    private void update(SocketAddress peer, UnaryOperator<PeerState> change) {
         synchronized (this) {
             PeerState before = known.get(peer);
             if (before == null) return;
-            put(peer, change.of(before));
+            known = known.with(peer, change.apply(before));
         }
         refresh();
     }
@@ -373,7 +362,7 @@ public final class PeerSessionViews implements Views, AutoCloseable {
             Optional<NodeId> node = Optional.of(new NodeId(updates.nodeId()));
             // A restarted node does not recognize earlier marks, so it sends a complete report.
             Instant since = before == null || !before.isResponding || updates.whole() ? time.instant() : before.since;
-            put(peer, new PeerState(node, reported, withLearned(peer, reported), samples, true, since));
+            known = known.with(peer, new PeerState(node, reported, withLearned(peer, reported), samples, true, since));
         }
         refresh();
     }

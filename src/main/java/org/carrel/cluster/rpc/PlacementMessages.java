@@ -1,5 +1,7 @@
 package org.carrel.cluster.rpc;
 
+import static org.carrel.cluster.rpc.NodeMessageCodec.requireField;
+
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Duration;
@@ -132,9 +134,8 @@ final class PlacementMessages {
             return new PlacementCall.Withdraw(new NodeEvent.Withdraw(
                     keyOf(key),
                     requireValidName(once),
-                    NodeEvent.Extent.valueOf(
-                            NodeMessageCodec.requireField(extent, "extent").toUpperCase(Locale.ROOT)),
-                    NodeMessageCodec.end(NodeMessageCodec.requireField(because, "because"))));
+                    NodeEvent.Extent.valueOf(requireField(extent, "extent").toUpperCase(Locale.ROOT)),
+                    NodeMessageCodec.end(requireField(because, "because"))));
         }
     }
 
@@ -219,21 +220,21 @@ final class PlacementMessages {
     record Granted(SessionJson session) implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
-            return new NodeAnswer.Granted(NodeMessageCodec.session(NodeMessageCodec.requireField(session, "session")));
+            return new NodeAnswer.Granted(NodeMessageCodec.session(requireField(session, "session")));
         }
     }
 
     record Existing(SessionJson session) implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
-            return new NodeAnswer.Existing(NodeMessageCodec.session(NodeMessageCodec.requireField(session, "session")));
+            return new NodeAnswer.Existing(NodeMessageCodec.session(requireField(session, "session")));
         }
     }
 
     record Full(String shortage, long againMillis) implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
-            return new NodeAnswer.Full(NodeMessageCodec.requireField(shortage, "shortage"), clampDuration(againMillis));
+            return new NodeAnswer.Full(requireField(shortage, "shortage"), clampDuration(againMillis));
         }
     }
 
@@ -247,7 +248,7 @@ final class PlacementMessages {
     record Impossible(String why) implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
-            return new NodeAnswer.Impossible(NodeMessageCodec.requireField(why, "why"));
+            return new NodeAnswer.Impossible(requireField(why, "why"));
         }
     }
 
@@ -292,7 +293,7 @@ final class PlacementMessages {
         @Override
         public NodeAnswer nodeAnswer() {
             return new NodeAnswer.Report(
-                    NodeMessageCodec.requireField(load, "load").load(),
+                    requireField(load, "load").load(),
                     epoch,
                     draining,
                     Optional.ofNullable(holds).map(NodeMessageCodec::session),
@@ -312,7 +313,7 @@ final class PlacementMessages {
         }
 
         FencingToken turn() {
-            return new FencingToken(number, new NodeName(NodeMessageCodec.requireField(by, "by")), epoch);
+            return new FencingToken(number, new NodeName(requireField(by, "by")), epoch);
         }
     }
 
@@ -455,11 +456,11 @@ final class PlacementMessages {
     }
 
     private static FencingToken fencingTokenOf(@Nullable FencingTokenJson json) {
-        return NodeMessageCodec.requireField(json, "turn").turn();
+        return requireField(json, "turn").turn();
     }
 
     static SessionKey keyOf(@Nullable Key key) {
-        return NodeMessageCodec.key(NodeMessageCodec.requireField(key, "key"));
+        return NodeMessageCodec.key(requireField(key, "key"));
     }
 
     /// Converts milliseconds to a duration, limited to the range from zero to one hour.
@@ -468,7 +469,7 @@ final class PlacementMessages {
     }
 
     static String requireValidName(@Nullable String name) {
-        String text = NodeMessageCodec.requireField(name, "name");
+        String text = requireField(name, "name");
         if (text.isEmpty() || text.length() > MAX_NAME_LENGTH)
             throw new IllegalArgumentException("a name must have 1 to " + MAX_NAME_LENGTH + " characters");
         return text;

@@ -1,5 +1,7 @@
 package org.carrel.cluster.rpc;
 
+import static org.carrel.cluster.rpc.NodeMessageCodec.requireField;
+
 import java.util.List;
 import org.carrel.cluster.rpc.NodeMessages.Key;
 import org.carrel.domain.app.AppId;
@@ -25,7 +27,7 @@ final class QuotaMessages {
             implements PlacementMessages.Call {
         @Override
         public PlacementCall call() {
-            if (NodeMessageCodec.requireField(limits, "limits").size() > MAX_LIMITS)
+            if (requireField(limits, "limits").size() > MAX_LIMITS)
                 throw new IllegalArgumentException("the request lists too many limits");
             return new PlacementCall.ForQuota(new QuotaCall.Acquire(
                     PlacementMessages.keyOf(key),
@@ -43,7 +45,7 @@ final class QuotaMessages {
             return new PlacementCall.ForQuota(new QuotaCall.Started(
                     PlacementMessages.keyOf(key),
                     PlacementMessages.requireValidName(once),
-                    new SessionId(NodeMessageCodec.requireField(session, "session"))));
+                    new SessionId(requireField(session, "session"))));
         }
     }
 
@@ -75,10 +77,7 @@ final class QuotaMessages {
         @Override
         public QuotaAnswer quotaAnswer() {
             return new QuotaAnswer.LimitReached(
-                    NodeMessageCodec.requireField(limit, "limit").limit(),
-                    Math.max(0, used),
-                    ending,
-                    Math.max(0, before));
+                    requireField(limit, "limit").limit(), Math.max(0, used), ending, Math.max(0, before));
         }
     }
 
@@ -117,13 +116,12 @@ final class QuotaMessages {
         }
 
         Limit limit() {
-            LimitScope scope = switch (NodeMessageCodec.requireField(of, "of")) {
-                case "user" -> new LimitScope.OfUser(Owner.parse(NodeMessageCodec.requireField(user, "user")));
+            LimitScope scope = switch (requireField(of, "of")) {
+                case "user" -> new LimitScope.OfUser(Owner.parse(requireField(user, "user")));
                 case "user-in-app" ->
                     new LimitScope.OfUserInApp(
-                            Owner.parse(NodeMessageCodec.requireField(user, "user")),
-                            new AppId(NodeMessageCodec.requireField(app, "app")));
-                case "app" -> new LimitScope.OfApp(new AppId(NodeMessageCodec.requireField(app, "app")));
+                            Owner.parse(requireField(user, "user")), new AppId(requireField(app, "app")));
+                case "app" -> new LimitScope.OfApp(new AppId(requireField(app, "app")));
                 case "group" -> new LimitScope.OfGroup(PlacementMessages.requireValidName(group));
                 default -> throw new IllegalArgumentException("unknown type of limit: " + of);
             };

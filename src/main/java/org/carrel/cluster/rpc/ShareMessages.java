@@ -1,5 +1,7 @@
 package org.carrel.cluster.rpc;
 
+import static org.carrel.cluster.rpc.NodeMessageCodec.requireField;
+
 import java.time.Duration;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.rpc.NodeMessages.SessionJson;
@@ -54,15 +56,13 @@ final class ShareMessages {
 
         SharingChange change() {
             return switch (what) {
-                case "offer" -> NodeMessageCodec.requireField(offer, "offer").offer();
-                case "join" -> new SharingChange.Join(NodeMessageCodec.requireField(name, "name"));
-                case "ask" ->
-                    new SharingChange.Ask(SharingJson.role(NodeMessageCodec.requireField(name, "name")), false);
+                case "offer" -> requireField(offer, "offer").offer();
+                case "join" -> new SharingChange.Join(requireField(name, "name"));
+                case "ask" -> new SharingChange.Ask(SharingJson.role(requireField(name, "name")), false);
                 case "answer" ->
-                    new SharingChange.Answer(
-                            new UserId(NodeMessageCodec.requireField(name, "name")), Boolean.TRUE.equals(yes));
-                case "dismiss" -> new SharingChange.Dismiss(new UserId(NodeMessageCodec.requireField(name, "name")));
-                case "withdraw" -> new SharingChange.Withdraw(NodeMessageCodec.requireField(name, "name"));
+                    new SharingChange.Answer(new UserId(requireField(name, "name")), Boolean.TRUE.equals(yes));
+                case "dismiss" -> new SharingChange.Dismiss(new UserId(requireField(name, "name")));
+                case "withdraw" -> new SharingChange.Withdraw(requireField(name, "name"));
                 case "end-all" -> new SharingChange.EndAll();
                 default -> throw new IllegalArgumentException("this node does not support the sharing action " + what);
             };
@@ -87,8 +87,7 @@ final class ShareMessages {
 
         SharingAnswer answer() {
             return refused == null
-                    ? new SharingAnswer.Done(
-                            NodeMessageCodec.session(NodeMessageCodec.requireField(session, "session")))
+                    ? new SharingAnswer.Done(NodeMessageCodec.session(requireField(session, "session")))
                     : new SharingAnswer.Refused(refused);
         }
     }

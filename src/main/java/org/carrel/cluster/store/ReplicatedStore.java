@@ -2,12 +2,9 @@ package org.carrel.cluster.store;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +13,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.carrel.base.AlertSource;
+import org.carrel.base.RandomBytes;
+import org.carrel.base.Threads;
 import org.carrel.base.json.Json;
 import org.carrel.domain.machine.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +54,7 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
 
     /// @param directory the store's directory, which is created at the first change
     public static ReplicatedStore open(Path directory, InstantSource clock) {
-        String run = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+        String run = RandomBytes.hex(8);
         return new ReplicatedStore(new DirectoryDisk(directory), clock, run, REPLICATION_TIMEOUT);
     }
 
@@ -148,13 +147,8 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
 
     synchronized void saveLater() {
         if (saver != null || closed) return;
-        saver = Thread.ofVirtual().name("store-saver").start(() -> {
-            try {
-                Thread.sleep(SAVE_RETRY);
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-                return;
-            }
+        saver = Threads.start("store-saver", () -> {
+            Thread.sleep(SAVE_RETRY);
             if (startsSaving() && !save()) saveLater();
         });
     }
@@ -166,9 +160,7 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
 
     @Override
     public List<Alert> activeAlerts() {
-        List<Alert> problems = new ArrayList<>();
-        maps.values().forEach(map -> problems.addAll(map.problems()));
-        return problems;
+        return maps.values().stream().flatMap(map -> map.problems().stream()).toList();
     }
 
     void awaitReplication(String type) throws InterruptedException {

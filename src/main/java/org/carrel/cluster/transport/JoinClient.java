@@ -100,15 +100,12 @@ public final class JoinClient {
     }
 
     private static String describeFailure(String peer, Exception cause) {
-        boolean handshakeFailed = cause instanceof SSLHandshakeException;
-        return peer
-                + (handshakeFailed
-                        ? " did not accept this machine's join token, or the token is for a different cluster ("
-                        : " could not be reached (")
-                + sanitize(String.valueOf(cause.getMessage()))
-                + (handshakeFailed
-                        ? "); if that node was restarted, create a new token with `carrel invite`"
-                        : "); check that this machine is allowed to connect to that node's peer port");
+        String reason = sanitize(String.valueOf(cause.getMessage()));
+        if (cause instanceof SSLHandshakeException)
+            return peer + " did not accept this machine's join token, or the token is for a different cluster ("
+                    + reason + "); if that node was restarted, create a new token with `carrel invite`";
+        return peer + " could not be reached (" + reason
+                + "); check that this machine is allowed to connect to that node's peer port";
     }
 
     private static String sanitize(String text) {

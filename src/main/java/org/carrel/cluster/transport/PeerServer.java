@@ -27,6 +27,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.Threads;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.Views;
@@ -81,20 +82,7 @@ public final class PeerServer implements AutoCloseable {
     /// @param listening the descriptor of a socket that already listens on the address; the server takes ownership
     ///     of it
     /// @throws IOException if the port is in use
-    public static PeerServer open(
-            InetSocketAddress address,
-            PeerServerLimits limits,
-            ClusterTrust trust,
-            Admission admission,
-            Views views,
-            PeerCallRegistry calls,
-            Optional<JoinServer> joins,
-            OptionalInt listening)
-            throws IOException {
-        return new PeerServer(address, limits, trust, admission, views, calls, joins, listening);
-    }
-
-    private PeerServer(
+    public PeerServer(
             InetSocketAddress address,
             PeerServerLimits limits,
             ClusterTrust trust,
@@ -198,16 +186,12 @@ public final class PeerServer implements AutoCloseable {
         return draining;
     }
 
-    private void awaitLastRequests() {
-        try {
-            while (!open.isEmpty()) {
-                boolean hasRequests = open.stream().anyMatch(stream -> stream.hasRequestWithin(REQUEST_GRACE));
-                Duration timeout = hasRequests ? REQUEST_GRACE : CONNECTION_GRACE;
-                if (System.nanoTime() - drainStartNanos > timeout.toNanos()) return;
-                TimeUnit.MILLISECONDS.sleep(10);
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+    private void awaitLastRequests() throws InterruptedException {
+        while (!open.isEmpty()) {
+            boolean hasRequests = open.stream().anyMatch(stream -> stream.hasRequestWithin(REQUEST_GRACE));
+            Duration timeout = hasRequests ? REQUEST_GRACE : CONNECTION_GRACE;
+            if (System.nanoTime() - drainStartNanos > timeout.toNanos()) return;
+            TimeUnit.MILLISECONDS.sleep(10);
         }
     }
 
@@ -233,7 +217,7 @@ public final class PeerServer implements AutoCloseable {
     public void close() {
         if (!draining) {
             leave();
-            awaitLastRequests();
+            Threads.runUntilInterrupted(this::awaitLastRequests);
         }
         group.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(SHUTDOWN_SECONDS + 1, TimeUnit.SECONDS);

@@ -1,9 +1,8 @@
 package org.carrel.cluster.transport;
 
-import java.util.EnumMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /// The peer server's counters, which are used for limits and metrics.
@@ -35,24 +34,20 @@ public final class PeerServerCounters {
         }
     }
 
-    private final Map<RejectionReason, LongAdder> rejections = new EnumMap<>(RejectionReason.class);
+    private final AtomicLongArray rejections = new AtomicLongArray(RejectionReason.values().length);
     final AtomicInteger connections = new AtomicInteger();
     final AtomicInteger handshakes = new AtomicInteger();
     final AtomicInteger streams = new AtomicInteger();
     final LongAdder opened = new LongAdder();
 
-    PeerServerCounters() {
-        for (RejectionReason reason : RejectionReason.values()) rejections.put(reason, new LongAdder());
-    }
+    PeerServerCounters() {}
 
     void countRejection(RejectionReason reason) {
-        LongAdder count = rejections.get(reason);
-        if (count != null) count.increment();
+        rejections.incrementAndGet(reason.ordinal());
     }
 
     public long rejections(RejectionReason reason) {
-        LongAdder count = rejections.get(reason);
-        return count == null ? 0 : count.sum();
+        return rejections.get(reason.ordinal());
     }
 
     /// Returns the number of open connections from other nodes.

@@ -200,16 +200,12 @@ public final class ClusterKey {
     /// @return the 32-byte HMAC-SHA256 of the purpose, or empty if this node lacks the secret
     public Optional<byte[]> tryDerive(String purpose) {
         if (secret.isEmpty()) return purpose.equals(CALLSIGNS) ? callsigns : Optional.empty();
-        return Optional.of(derive(secret.get(), purpose));
+        return Optional.of(Digests.hmacSha256(secret.get()).doFinal(purpose.getBytes(StandardCharsets.UTF_8)));
     }
 
     /// @throws IllegalStateException if this node lacks the secret for this purpose
     public byte[] derive(String purpose) {
         return tryDerive(purpose).orElseThrow(() -> new IllegalStateException("this node has no key for " + purpose));
-    }
-
-    private static byte[] derive(byte[] secret, String purpose) {
-        return Digests.hmacSha256(secret).doFinal(purpose.getBytes(StandardCharsets.UTF_8));
     }
 
     X509Certificate certificate() {

@@ -34,14 +34,8 @@ public record JoinToken(String fingerprint, String id, String secret, Instant ex
     }
 
     public String text() {
-        String fields = String.join(
-                " ",
-                VERSION,
-                fingerprint,
-                id,
-                secret,
-                Long.toString(expires.getEpochSecond()),
-                String.join(" ", peerAddresses));
+        String expiry = Long.toString(expires.getEpochSecond());
+        String fields = String.join(" ", VERSION, fingerprint, id, secret, expiry, String.join(" ", peerAddresses));
         return PREFIX
                 + Base64.getUrlEncoder().withoutPadding().encodeToString(fields.getBytes(StandardCharsets.US_ASCII));
     }
@@ -54,10 +48,8 @@ public record JoinToken(String fingerprint, String id, String secret, Instant ex
             throw new IllegalArgumentException(
                     "invalid join token; a join token starts with " + PREFIX + " and is printed by `carrel invite`");
         try {
-            String[] fields = new String(
-                            Base64.getUrlDecoder().decode(trimmed.substring(PREFIX.length())),
-                            StandardCharsets.US_ASCII)
-                    .split(" ");
+            byte[] decoded = Base64.getUrlDecoder().decode(trimmed.substring(PREFIX.length()));
+            String[] fields = new String(decoded, StandardCharsets.US_ASCII).split(" ");
             require(fields.length > 5 && fields[0].equals(VERSION), "unsupported token version");
             return new JoinToken(
                     fields[1],

@@ -4,7 +4,6 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +106,6 @@ public final class JoinTokenRegistry {
     }
 
     private void purgeExpired(Instant now) {
-        for (Map.Entry<String, IssuedToken> one : new ArrayList<>(issued.entrySet()))
-            if (now.isAfter(one.getValue().expires.plus(RETENTION))) issued.remove(one.getKey());
+        issued.values().removeIf(token -> now.isAfter(token.expires.plus(RETENTION)));
     }
 }

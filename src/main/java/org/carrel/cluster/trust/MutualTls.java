@@ -27,9 +27,7 @@ public final class MutualTls {
         this.key = key;
         this.check = check;
         context = SslEngines.context(key, check);
-        for (var sessions : new javax.net.ssl.SSLSessionContext[] {
-            context.getServerSessionContext(), context.getClientSessionContext()
-        }) {
+        for (var sessions : List.of(context.getServerSessionContext(), context.getClientSessionContext())) {
             sessions.setSessionTimeout(RESUMED_FOR_SECONDS);
             sessions.setSessionCacheSize(MAX_CACHED_SESSIONS);
         }

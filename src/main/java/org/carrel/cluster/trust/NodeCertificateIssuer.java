@@ -1,9 +1,7 @@
 package org.carrel.cluster.trust;
 
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.security.PublicKey;
-import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -76,8 +74,8 @@ public final class NodeCertificateIssuer {
         if (answer != JoinTokenRegistry.RedeemResult.GOOD) return new JoinResult.Refused(answer);
         Peer invited = new Peer(node, invitations.roles(id));
         return new JoinResult.Accepted(
-                der(Certificates.ofInvited(key, invited, newcomer, time.instant())),
-                der(key.certificate()),
+                Pem.der(Certificates.ofInvited(key, invited, newcomer, time.instant())),
+                Pem.der(key.certificate()),
                 invited.roles().contains(Role.GATEWAY) ? key.secret() : key.derive(ClusterKey.CALLSIGNS));
     }
 
@@ -92,14 +90,6 @@ public final class NodeCertificateIssuer {
         if (roles.isEmpty() || !peer.invitedFor().containsAll(roles))
             throw new IllegalArgumentException("this node requested a role that its join token does not allow");
         Peer next = new Peer(peer.node(), roles, peer.invitedFor());
-        return der(Certificates.ofInvited(key, next, SigningRequest.read(request), time.instant()));
-    }
-
-    private static byte[] der(X509Certificate certificate) throws IOException {
-        try {
-            return certificate.getEncoded();
-        } catch (GeneralSecurityException broken) {
-            throw new IOException(broken);
-        }
+        return Pem.der(Certificates.ofInvited(key, next, SigningRequest.read(request), time.instant()));
     }
 }

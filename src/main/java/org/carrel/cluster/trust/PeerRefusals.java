@@ -1,9 +1,7 @@
 package org.carrel.cluster.trust;
 
-import java.util.EnumMap;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.carrel.domain.Excerpts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,22 +39,17 @@ public final class PeerRefusals {
         }
     }
 
-    private final Map<Cause, AtomicLong> counts = new EnumMap<>(Cause.class);
+    private final AtomicLongArray counts = new AtomicLongArray(Cause.values().length);
 
-    PeerRefusals() {
-        for (Cause cause : Cause.values()) counts.put(cause, new AtomicLong());
-    }
+    PeerRefusals() {}
 
     public long count(Cause cause) {
-        AtomicLong count = counts.get(cause);
-        return count == null ? 0 : count.get();
+        return counts.get(cause.ordinal());
     }
 
     /// @param subject a description of the peer, such as its certificate subject; it is sanitized before logging
     void add(Cause cause, String subject) {
-        AtomicLong count = counts.get(cause);
-        if (count == null) return;
-        long times = count.incrementAndGet();
+        long times = counts.incrementAndGet(cause.ordinal());
         if (isPowerOfTen(times))
             log.warn(
                     "peer connection refused cause={} times={} peer=\"{}\" why=\"{}\"",

@@ -31,8 +31,12 @@ final class Pem {
     }
 
     static byte[] of(X509Certificate certificate) throws IOException {
+        return text(CERTIFICATE, der(certificate));
+    }
+
+    static byte[] der(X509Certificate certificate) throws IOException {
         try {
-            return text(CERTIFICATE, certificate.getEncoded());
+            return certificate.getEncoded();
         } catch (GeneralSecurityException broken) {
             throw new IOException(broken);
         }

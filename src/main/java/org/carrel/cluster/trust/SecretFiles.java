@@ -4,26 +4,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
+import org.carrel.base.file.FileModes;
 
 /// Creates and checks directories (mode 0700) and files (mode 0600) that only the user running Carrel can access.
 final class SecretFiles {
     /// This limit is far above the size of any key file.
     private static final long MAX_BYTES = 64 * 1024;
 
-    private static final FileAttribute<Set<PosixFilePermission>> DIRECTORY_MODE =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-
     private SecretFiles() {}
 
     static void makeDirectory(Path directory) throws IOException {
         Path above = directory.toAbsolutePath().getParent();
         if (above != null) Files.createDirectories(above);
-        Files.createDirectory(directory, DIRECTORY_MODE);
+        Files.createDirectory(directory, FileModes.PRIVATE_DIRECTORY);
     }
 
     /// @throws IOException if the file is missing, too large or accessible to other users; the message says what to

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.carrel.base.http.BufferedFeed;
 import org.carrel.base.http.Feed;
@@ -57,9 +58,9 @@ public final class ViewPublisher implements Views, AutoCloseable {
     /// @return the feed, which has already ended if there are too many readers or this publisher is closed
     @Override
     public Feed<View> follow() {
-        BufferedFeed<View>[] self = newArray();
-        BufferedFeed<View> feed = new BufferedFeed<>(() -> followers.remove(self[0]));
-        self[0] = feed;
+        AtomicReference<BufferedFeed<View>> self = new AtomicReference<>();
+        BufferedFeed<View> feed = new BufferedFeed<>(() -> followers.remove(self.get()));
+        self.set(feed);
         if (isFull()) {
             feed.close();
             return feed;
@@ -135,10 +136,5 @@ public final class ViewPublisher implements Views, AutoCloseable {
                 return left.isEmpty() ? null : left;
             });
         }
-    }
-
-    @SuppressWarnings({"unchecked", "rawtypes"})
-    private static BufferedFeed<View>[] newArray() {
-        return new BufferedFeed[1];
     }
 }

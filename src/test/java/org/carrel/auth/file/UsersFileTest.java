@@ -76,14 +76,16 @@ class UsersFileTest {
         Path file = file("ada:secret\n" + UsersFileContent.line(BEN, HASH, Set.of()));
         try (UsersFile usersFile = UsersFile.open(file)) {
             assertThat(usersFile.find(BEN)).isPresent();
-            assertThat(usersFile.faults()).isEqualTo(UsersFile.faultsOf(file)).hasSize(1);
+            assertThat(usersFile.faults())
+                    .isEqualTo(UsersFile.linesOf(file).faults())
+                    .hasSize(1);
             assertThat(usersFile.faults().getFirst().line()).isEqualTo(1);
             Files.write(file, new byte[] {'a', (byte) 0xe9, ':'});
             usersFile.refresh();
             assertThat(usersFile.find(BEN)).as("of before").isPresent();
             assertThat(usersFile.faults().getFirst().what())
                     .endsWith("line 1 is not valid UTF-8; save the file as UTF-8");
-            assertThat(UsersFile.faultsOf(file))
+            assertThat(UsersFile.linesOf(file).faults())
                     .containsExactly(new Fault(
                             0, "could not read the users file: line 1 is not valid UTF-8; save the file as UTF-8"));
             Files.writeString(file, UsersFileContent.line(ADA, HASH, Set.of()));

@@ -99,7 +99,7 @@ class ProviderUserChecksTest {
     void checks_of_a_user_never_overlap_and_the_new_refresh_token_is_kept() throws Exception {
         lookupHook = Optional.of(() -> {
             assertThat(checks.check(ADA)).isEmpty();
-            new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of())
+            new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of(), Set.of())
                     .setGroups(ADA, Set.of("chess"));
         });
         answer = new Status.Active(claims("maths"), Optional.of("next"));

@@ -70,7 +70,7 @@ class UserRegistryTest {
     }
 
     private UserService userService() {
-        return new UserService(registry, _ -> Optional.empty(), _ -> elsewhere, Set.of(PROXY));
+        return new UserService(registry, _ -> Optional.empty(), _ -> elsewhere, Set.of(PROXY), Set.of());
     }
 
     private static Claims claims(String id, String name, String... groups) {

@@ -75,7 +75,7 @@ public final class PeerClusterFixture extends ClusterKeyFixture {
     }
 
     Auth auth(ClusterTrust trust, ReplicatedStore store, UserDirectory users) throws IOException {
-        return Auth.open(
+        return new Auth(
                 directory.resolve("auth-" + trust.node()),
                 store,
                 Accounts.BY_NAME,

@@ -112,7 +112,7 @@ class RemoteSessionCallsTest {
         server = lab.server(owner, agent, node, this::admit, lab.auth(owner, _ -> Optional.empty()));
         // This port stays reserved for the test while the peer server is closed.
         InetSocketAddress at = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.next());
-        peerServer = lab.closeLater(PeerServer.open(
+        peerServer = lab.closeLater(new PeerServer(
                 at,
                 PeerServerLimits.DEFAULT,
                 owner,
@@ -255,7 +255,7 @@ class RemoteSessionCallsTest {
         Await.until("it is taken for one that starts", () -> calls.isStarting(peers.getFirst()));
         PeerCallRegistry noSessionsYet =
                 path -> path.equals(NodeCalls.SESSIONS.path()) ? Optional.empty() : server.find(path);
-        lab.closeLater(PeerServer.open(
+        lab.closeLater(new PeerServer(
                 peers.getFirst(),
                 PeerServerLimits.DEFAULT,
                 owner,
@@ -290,7 +290,7 @@ class RemoteSessionCallsTest {
                 "it is forgotten",
                 () -> neighbours.current().session(session.id()).isEmpty());
         assertThat(neighbours.peerOf(session.id())).isEmpty();
-        lab.closeLater(PeerServer.open(
+        lab.closeLater(new PeerServer(
                 peerServer.address(),
                 PeerServerLimits.DEFAULT,
                 owner,

@@ -52,7 +52,7 @@ class UserRegistryReplicationTest {
         lab = new PeerClusterFixture(temp);
         ClusterTrust owner = lab.node("owner", ClusterKeyFixture.BOTH_ROLES);
         source = registry(owner);
-        userService = new UserService(source, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of());
+        userService = new UserService(source, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of(), Set.of());
         peerServer = openPeerServer(owner);
     }
 
@@ -82,7 +82,7 @@ class UserRegistryReplicationTest {
         source = new UserRegistry(
                 // The timeout is long enough even for a busy test machine.
                 lab.store(patient, Duration.ofMinutes(1)), InstantSource.system());
-        userService = new UserService(source, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of());
+        userService = new UserService(source, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of(), Set.of());
         peerServer = openPeerServer(patient);
         ClusterTrust gateway = lab.node("gateway", Set.of(Role.GATEWAY));
         UserRegistry other = registry(gateway);
@@ -122,7 +122,7 @@ class UserRegistryReplicationTest {
     @Test
     void user_changes_from_an_agent_are_not_accepted() throws Exception {
         ClusterTrust agent = lab.node("agent", Set.of(Role.AGENT));
-        new UserService(registry(agent), _ -> Optional.empty(), RemoteUserNames.NONE, Set.of())
+        new UserService(registry(agent), _ -> Optional.empty(), RemoteUserNames.NONE, Set.of(), Set.of())
                 .add(ADA, HASH, Set.of("admin"));
         PeerServer wrongRole = openPeerServer(agent);
         ClusterTrust follower = lab.node("follower", ClusterKeyFixture.BOTH_ROLES);

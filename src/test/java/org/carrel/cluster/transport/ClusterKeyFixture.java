@@ -42,7 +42,7 @@ public class ClusterKeyFixture implements AutoCloseable {
             throws IOException {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         return closeLater(
-                PeerServer.open(any, limits, node, admission, views, calls, Optional.empty(), OptionalInt.empty()));
+                new PeerServer(any, limits, node, admission, views, calls, Optional.empty(), OptionalInt.empty()));
     }
 
     public ScheduledExecutorService newScheduler() {

@@ -74,7 +74,7 @@ class JoinTest {
 
     private PeerServer openPeerServer(ClusterTrust node, JoinServer joinServer) throws IOException {
         FakeAgent agent = FakeAgent.withApps();
-        return lab.closeLater(PeerServer.open(
+        return lab.closeLater(new PeerServer(
                 new java.net.InetSocketAddress(java.net.InetAddress.getLoopbackAddress(), 0),
                 PeerServerLimits.DEFAULT,
                 node,

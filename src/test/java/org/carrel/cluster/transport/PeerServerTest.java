@@ -128,7 +128,7 @@ class PeerServerTest {
         InetSocketAddress address = left.address();
         left.leave();
         Await.until("the gateway is told", () -> RemoteConnections.isPeerDraining(before.channel()));
-        PeerServer next = lab.closeLater(PeerServer.open(
+        PeerServer next = lab.closeLater(new PeerServer(
                 address,
                 PeerServerLimits.DEFAULT,
                 owner,

@@ -33,7 +33,7 @@ record RemoteNodeFixture(ClusterTrust trust, PeerServer peerServer, PeerWebSocke
                 temp.resolve("key"), temp.resolve("node"), Set.of(Role.AGENT, Role.GATEWAY), InstantSource.system());
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         PeerCallRegistry none = _ -> Optional.empty();
-        PeerServer peerServer = PeerServer.open(
+        PeerServer peerServer = new PeerServer(
                 any, PeerServerLimits.DEFAULT, trust, admission, views, none, Optional.empty(), OptionalInt.empty());
         return new RemoteNodeFixture(trust, peerServer, new PeerWebSocketEndpoint(peerServer));
     }

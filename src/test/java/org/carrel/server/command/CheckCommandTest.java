@@ -99,7 +99,8 @@ class CheckCommandTest {
     @Test
     void finds_a_user_added_by_an_administrator() throws Exception {
         UserRegistry registry = openRegistry();
-        UserService userService = new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of());
+        UserService userService =
+                new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of(), Set.of());
         userService.add(new UserId("ada"), Optional.empty(), Set.of("stats"));
         userService.disable(new UserId("ada"));
         assertThat(check(WITH_PROVIDER, "--user", "ada"))

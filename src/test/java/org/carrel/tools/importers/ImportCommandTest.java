@@ -29,7 +29,7 @@ class ImportCommandTest {
         Path users = directory.resolve("users");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(users)))
                 .isEqualTo("rw-r-----");
-        assertThat(UsersFile.faultsOf(users)).isEmpty();
+        assertThat(UsersFile.linesOf(users).faults()).isEmpty();
         String jack = Files.readAllLines(users).get(1);
         assertThat(jack).startsWith("jack:$argon2id$").endsWith(":admin,scientists");
         assertThat(new PasswordHash(jack.split(":")[1]).matches("password")).isTrue();
@@ -45,7 +45,7 @@ class ImportCommandTest {
                 directory.resolve("application.yml"), "proxy: {specs: [{id: a, container-image: a}]}");
         assertThat(run("shinyproxy", file.toString(), "-o", directory + "/carrel.yaml"))
                 .isZero();
-        assertThat(UsersFile.faultsOf(directory.resolve("users"))).isEmpty();
+        assertThat(UsersFile.linesOf(directory.resolve("users")).faults()).isEmpty();
     }
 
     @Test
@@ -82,7 +82,7 @@ class ImportCommandTest {
         assertThat(run("shiny-server", file.toString(), "-o", directory + "/carrel.yaml"))
                 .isZero();
         assertThat(directory.resolve("carrel.yaml")).content().contains("path: /srv/hello");
-        assertThat(UsersFile.faultsOf(directory.resolve("users"))).isEmpty();
+        assertThat(UsersFile.linesOf(directory.resolve("users")).faults()).isEmpty();
         assertThatThrownBy(() -> run("shiny-server", directory + "/none.conf"))
                 .hasMessageContaining(directory + "/none.conf");
     }

@@ -136,7 +136,7 @@ public final class PortalPagesFixture implements AutoCloseable {
         put("ada", Set.of(), "1");
         put("ben", Set.of(), "1");
         put("admin", Set.of("admin"), "1");
-        auth = Auth.open(
+        auth = new Auth(
                 directory,
                 ReplicatedStore.open(directory.resolve("store"), clock),
                 Accounts.BY_NAME,

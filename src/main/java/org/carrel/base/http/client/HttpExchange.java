@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -72,11 +71,7 @@ public final class HttpExchange implements Closeable {
             byte[] content,
             Duration idleTimeout)
             throws IOException {
-        return send(
-                to,
-                tls,
-                idleTimeout,
-                bufferedRequest(head(to.authority(), method, target, headerLines, content), content));
+        return send(to, tls, idleTimeout, bufferedRequest(to.authority(), method, target, headerLines, content));
     }
 
     /// Sends a `POST` request with a chunked body. If the server rejects the request before the body is complete,
@@ -111,16 +106,8 @@ public final class HttpExchange implements Closeable {
             throws IOException {
         return switch (to) {
             case ServerAddress.Web web -> awaitResponse(sendOver(web, tls, idleTimeout, request));
-            case ServerAddress.Local(var socket) -> {
-                SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-                try {
-                    channel.connect(UnixDomainSocketAddress.of(socket));
-                } catch (IOException | RuntimeException broken) {
-                    channel.close();
-                    throw broken;
-                }
-                yield awaitResponse(sendOver(channel, idleTimeout, request));
-            }
+            case ServerAddress.Local(var socket) ->
+                awaitResponse(sendOver(SocketChannel.open(UnixDomainSocketAddress.of(socket)), idleTimeout, request));
         };
     }
 
@@ -133,10 +120,8 @@ public final class HttpExchange implements Closeable {
             byte[] content,
             Duration idleTimeout)
             throws IOException {
-        return awaitResponse(sendOver(
-                channel,
-                idleTimeout,
-                bufferedRequest(head("localhost", method, target, headerLines, content), content)));
+        return awaitResponse(
+                sendOver(channel, idleTimeout, bufferedRequest("localhost", method, target, headerLines, content)));
     }
 
     /// Sends a request to a server that may be hostile. Closing the exchange closes the connection.
@@ -149,7 +134,7 @@ public final class HttpExchange implements Closeable {
             List<String> headerLines,
             byte[] content)
             throws IOException {
-        bufferedRequest(head("localhost", method, target, headerLines, content), content)
+        bufferedRequest("localhost", method, target, headerLines, content)
                 .writeTo(Channels.newOutputStream(channel), channel);
         InputStream in = ChannelTimeoutInputStream.total(channel, timeout);
         return awaitResponse(new HttpExchange(in, in));
@@ -264,7 +249,9 @@ public final class HttpExchange implements Closeable {
         }
     }
 
-    private static RequestWriter bufferedRequest(byte[] head, byte[] content) {
+    private static RequestWriter bufferedRequest(
+            String authority, String method, String target, List<String> headerLines, byte[] content) {
+        byte[] head = head(authority, method, target, headerLines, content);
         return (out, _) -> {
             ByteArrayOutputStream whole = new ByteArrayOutputStream(head.length + content.length);
             whole.write(head);

@@ -49,7 +49,7 @@ final class AuthenticatedFrontFixture implements AutoCloseable {
 
     AuthenticatedFrontFixture(Path state, FrontRules rules) throws Exception {
         for (UserId user : List.of(RserveFrontFixture.ADA, BEN)) accounts.put(user, new Account(user, Set.of(), "1"));
-        auth = Auth.open(
+        auth = new Auth(
                 Files.createDirectory(state.resolve("auth")),
                 Stores.inMemory(InstantSource.system()),
                 Accounts.BY_NAME,

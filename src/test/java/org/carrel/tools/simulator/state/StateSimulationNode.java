@@ -97,8 +97,8 @@ final class StateSimulationNode {
         store.close();
         store.joinCluster(() -> isGateway);
         registry = new UserRegistry(store, clock);
-        users = new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of());
-        auth = Auth.open(
+        users = new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of(), Set.of());
+        auth = new Auth(
                 keyDirectory,
                 store,
                 registry,
