@@ -12,7 +12,7 @@ import { digest, linkMessage, outputsIn } from './shiny.mjs';
 
 const CLICKS = [0.2, 0.8, 0.4, 0.9, 0.1, 0.7, 0.3]; // where on the slider
 const THINK_MS = 750; // Shiny's slider adds 250
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const [page, profile] = process.argv.slice(2);
 
 /** Chromium's DevTools protocol on descriptors 3 and 4: JSON, each message ended by a zero. */
@@ -65,8 +65,8 @@ const chromium = spawn(
 );
 process.on('exit', () => chromium.kill());
 setTimeout(() => {
-  throw new Error(`the app at ${page} showed no plot within ${PATIENCE_MS} ms`);
-}, PATIENCE_MS).unref();
+  throw new Error(`the app at ${page} showed no plot within ${TIMEOUT_MS} ms`);
+}, TIMEOUT_MS).unref();
 
 const browser = devTools(chromium, hear);
 const { targetId } = await browser('Target.createTarget', { url: 'about:blank' });

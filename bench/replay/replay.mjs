@@ -17,7 +17,7 @@ import { openWebSocket } from './websocket.mjs';
 
 const CONNECTIONS = 6; // of a browser to one host
 const ACK_MESSAGES = 32; // as link.js
-const PATIENCE_MS = 60_000; // for the last answers
+const TIMEOUT_MS = 60_000; // for the last answers
 
 const recording = JSON.parse(readFileSync(process.argv[2], 'utf8'));
 const routes = readFileSync(process.argv[3], 'utf8').trim().split('\n').map((line) => line.split(' '));
@@ -118,8 +118,8 @@ function quantile(figures, q) {
 }
 
 setTimeout(() => {
-  throw new Error(`answers are missing ${PATIENCE_MS} ms after the end`);
-}, until + PATIENCE_MS).unref();
+  throw new Error(`answers are missing ${TIMEOUT_MS} ms after the end`);
+}, until + TIMEOUT_MS).unref();
 const [shares] = await Promise.all([cpuShares(), ...Array.from({ length: users }, (_, number) => beUser(number))]);
 if (!waits.output.length) throw new Error('no output was asked for: give it more seconds');
 console.log(JSON.stringify({

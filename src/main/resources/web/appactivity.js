@@ -10,7 +10,7 @@ import { ago, at, n, t } from "./words.js";
 /** @typedef {Record<string, any>} Session a REST resource */
 /** @typedef {(session: Session) => Node | false} Action a button for the row of a running session */
 
-const MOST = 200;
+const MAX = 200;
 const FAILURES_SHOWN = 5;
 const COLUMNS = ["owner", "state", "since", "used", "node"];
 const { me } = facts();
@@ -43,9 +43,9 @@ export function appUse(action) {
   async function load(app) {
     const wanted = `app=${encodeURIComponent(app)}`;
     history.href = `/history?${wanted}`;
-    const [sessions, { items }] = await Promise.all([list(`/sessions?${wanted}&all=true`), get(`/history?${wanted}&all=true&most=${MOST}`)]);
+    const [sessions, { items }] = await Promise.all([list(`/sessions?${wanted}&all=true`), get(`/history?${wanted}&all=true&most=${MAX}`)]);
     const live = sessions.filter(isLive);
-    show(live, items.filter(isUse), items.length === MOST);
+    show(live, items.filter(isUse), items.length === MAX);
     const path = `/apps/${encodeURIComponent(app)}/written-files`;
     const files = await get(path);
     written.hidden = files.items.length + files.unreachable.length === 0;

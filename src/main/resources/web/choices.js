@@ -13,7 +13,7 @@ import { bytes, decimal, duration, n, t } from "./words.js";
  */
 
 /** With more options, a drop-down list is easier to read than buttons. */
-const BUTTONS_MOST = 6;
+const MAX_BUTTONS = 6;
 
 document.head.append(h("link", { rel: "stylesheet", href: new URL("choices.css", import.meta.url).href }));
 
@@ -80,7 +80,7 @@ function remembered(key) {
  */
 function field(app, choice, chosen, choose) {
   const id = `choice-${choice.name}`;
-  if (choice.options.length > BUTTONS_MOST)
+  if (choice.options.length > MAX_BUTTONS)
     return h(
       "div.field",
       { key: id },

@@ -4,7 +4,7 @@ import { h } from "./dom.js";
 import { t } from "./words.js";
 
 const AGAIN_MS = 3000;
-const MOST_REASON = 200; // characters
+const MAX_REASON = 200; // characters
 await Promise.all(["fields.css", "dialogs.css"].filter((file) => !document.querySelector(`link[href$="/${file}"]`)).map(loadStyles));
 
 /** @param {string} file */
@@ -89,7 +89,7 @@ export function showLog(session, title) {
  * @param {string} title
  */
 export async function stop(session, title) {
-  const why = h("input", { id: "stop-reason", maxlength: MOST_REASON, autocomplete: "off" });
+  const why = h("input", { id: "stop-reason", maxlength: MAX_REASON, autocomplete: "off" });
   const field = session.owner !== facts().me?.user && h("div.field", {}, h("label", { for: why.id }, t("stop.reason")), why);
   if (!(await confirm(t("stop.title", { title }), t("stop.sentence"), t("stop.verb"), field))) return;
   await remove(`/sessions/${session.id}${why.value && `?reason=${encodeURIComponent(why.value)}`}`);

@@ -3,7 +3,7 @@
 // portal's cookie; a request from a frame or script does not.
 
 const LEAST_PAUSE_MS = 3000;
-const MOST_PAUSE_MS = 60000;
+const MAX_PAUSE_MS = 60000;
 const LOOK_AFTER_MS = [300, 1500];
 
 /**
@@ -52,7 +52,7 @@ function pause(ms) {
       over.abort();
       settle(due);
     };
-    setTimeout(() => end(!document.hasFocus()), Math.min(MOST_PAUSE_MS, Math.max(LEAST_PAUSE_MS, ms)));
+    setTimeout(() => end(!document.hasFocus()), Math.min(MAX_PAUSE_MS, Math.max(LEAST_PAUSE_MS, ms)));
     addEventListener("focus", () => end(true), { signal: over.signal });
     document.addEventListener("visibilitychange", () => document.hidden || end(true), { signal: over.signal });
   });

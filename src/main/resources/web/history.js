@@ -10,7 +10,7 @@ import { at, duration, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Session a REST resource */
 
-const MOST = 200;
+const MAX = 200;
 const { me } = facts();
 const main = frame({ me, current: me.admin ? "admin" : "home" });
 /** @type {import("./recordtable.js").Words} */
@@ -31,14 +31,14 @@ const failed = h("select", { name: "failed", "aria-label": t("history.outcome") 
 const COLUMNS = ["app", "from", "until", "why", "log"];
 /** whether other users' sessions are shown too */
 let isOthers = me.admin;
-const more = h("p.soft", { hidden: true }, t("history.more", { count: MOST }));
+const more = h("p.soft", { hidden: true }, t("history.more", { count: MAX }));
 pastTable(main, "/history", {
   word,
   fields: [...(me.admin ? [userField()] : []), app, failed, dayField()],
-  always: { all: "true", most: String(MOST) }, // limited to what this user may see
+  always: { all: "true", most: String(MAX) }, // limited to what this user may see
   show({ items }) {
     isOthers = me.admin || items.some(({ owner }) => owner !== me.user);
-    more.hidden = items.length < MOST;
+    more.hidden = items.length < MAX;
     return { columns: isOthers ? ["user", ...COLUMNS] : COLUMNS, rows: items.map(row) };
   },
 });

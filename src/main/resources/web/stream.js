@@ -10,8 +10,8 @@
 const ROOM = "carrel-stream-1";
 const JOINED = "/.carrel/events"; // see MultiplexedEvents.java
 const NAMES = ["state", "session", "progress", "node", "gone", "waiting", "over", "notices"];
-const MOST = 100; // addresses in one stream
-const MOST_APART = 4; // of a browser's six connections
+const MAX = 100; // addresses in one stream
+const MAX_APART = 4; // of a browser's six connections
 const APART_MS = 10000; // before multiplexing is retried
 const PLACE = "/tickets/"; // marks the URL of a queue position, which expires without a listener
 const GATHER_MS = 100;
@@ -20,8 +20,8 @@ const ASK_MS = 10000;
 const DOUBT_MS = 2000; // for later requests, as a page may be busy
 const FORGET_MS = 3 * 60000; // browsers let a hidden tab's timers run once a minute
 const ASLEEP_MS = 60 * 60000;
-const PATIENCE_MS = 1000;
-const MOST_PATIENCE_MS = 30000;
+const TIMEOUT_MS = 1000;
+const MAX_TIMEOUT_MS = 30000;
 
 /** @typedef {Record<string, ((data?: any) => void) | undefined>} Handlers */
 /** @typedef {{ listeners: Set<Handlers>, open: boolean, shut: boolean, patience: number }} Followed */
@@ -70,7 +70,7 @@ export function follow(url, on, user = "") {
   roomName = `${ROOM} ${user}`;
   const { pathname, search } = new URL(url, location.href);
   const address = pathname + search;
-  const entry = followed.get(address) ?? { listeners: new Set(), open: false, shut: false, patience: PATIENCE_MS };
+  const entry = followed.get(address) ?? { listeners: new Set(), open: false, shut: false, patience: TIMEOUT_MS };
   followed.set(address, entry);
   entry.listeners.add(on);
   if (entry.open) on.open?.();
@@ -170,7 +170,7 @@ function take({ open = [], lost = [], shut = [], name = "", address = "", data =
   for (const each of shut) refused(followed.get(each));
   const entry = followed.get(address);
   if (!name || !entry) return;
-  entry.patience = PATIENCE_MS;
+  entry.patience = TIMEOUT_MS;
   tell(entry, name, read(data));
   // The page header always needs these events.
   if (name === "notices") dispatchEvent(new CustomEvent(name, { detail: read(data) }));
@@ -205,7 +205,7 @@ function refused(entry) {
     entry.shut = false;
     want();
   }, entry.patience);
-  entry.patience = Math.min(2 * entry.patience, MOST_PATIENCE_MS);
+  entry.patience = Math.min(2 * entry.patience, MAX_TIMEOUT_MS);
 }
 
 /** @param {string} data */
@@ -268,7 +268,7 @@ function note({ wants: tab = "", addresses = [], asleep }) {
 /** Subscribes only to what the tabs need, so that an unwatched session can end. */
 function arrange() {
   for (const [tab, { until }] of wishes) if (until < Date.now()) wishes.delete(tab);
-  const all = [...new Set([...wishes.values()].flatMap(({ addresses }) => addresses))].sort().slice(0, MOST);
+  const all = [...new Set([...wishes.values()].flatMap(({ addresses }) => addresses))].sort().slice(0, MAX);
   if (Date.now() < joinsAgain) return part(all);
   keepApart(all);
   if (String(all) === String((fresh ?? stream)?.addresses ?? [])) return;
@@ -290,7 +290,7 @@ function arrange() {
 function part(all) {
   const alone = all.filter((each) => !stream?.addresses.includes(each));
   alone.sort((a, b) => Number(b.includes(PLACE)) - Number(a.includes(PLACE)));
-  const late = alone.splice(MOST_APART);
+  const late = alone.splice(MAX_APART);
   keepApart(alone);
   const there = [...apart].flatMap(({ addresses }) => addresses);
   for (const each of alone) if (!there.includes(each)) apart.add(dial([each]));

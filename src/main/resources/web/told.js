@@ -1,6 +1,6 @@
 // Shows announcements above an app's toolbar (bar.js) until the user dismisses them.
 const AWAY = "carrel.notices.away";
-const MOST = 20; // Older announcements have expired.
+const MAX = 20; // Older announcements have expired.
 let away = putAway();
 let shown = "";
 
@@ -37,7 +37,7 @@ export function tell(root, notices, language, close) {
     button.textContent = "×";
     button.setAttribute("aria-label", close);
     button.onclick = () => {
-      away = [nameOf(notice), ...away].slice(0, MOST);
+      away = [nameOf(notice), ...away].slice(0, MAX);
       keep();
       tell(root, notices, language, close);
     };

@@ -16,8 +16,8 @@ import org.carrel.domain.user.UserId;
 public record Account(UserId user, Set<String> groups, String stamp) {
     public static final String ADMIN_GROUP = Audience.ADMINISTRATORS;
     private static final int STAMP_LENGTH = 12;
-    /// The names that no user may have, because sessions run as system users where possible. The name `local`
-    /// identifies callers on the node's local socket.
+    /// The names that no user may have. Where possible, a session runs as a system user, so system names such as
+    /// `root` are reserved. The name `local` is reserved for callers on the node's local socket.
     private static final Set<String> RESERVED = Set.of("root", "daemon", "bin", "sys", "nobody", "carrel", "local");
 
     public Account {
@@ -31,8 +31,8 @@ public record Account(UserId user, Set<String> groups, String stamp) {
         return RESERVED.contains(name.value());
     }
 
-    /// Derives an account stamp.
-    /// @param credential the user's stored credential; when it changes, the user must sign in again
+    /// Derives an account stamp from the user's stored credential. A new credential gives a new stamp, which forces
+    /// the user to sign in again.
     public static String stampOf(String credential) {
         return Secrets.digest(credential).substring(0, STAMP_LENGTH);
     }

@@ -168,8 +168,8 @@ public final class Auth {
                 .flatMap(it -> portal.renew(it.signedIn(), it.account(), head.scheme()));
     }
 
-    /// Ends the request's sign-in on the portal and on all origins to which it was handed over. The sign-out takes
-    /// effect on this node immediately, and on other nodes once it is replicated.
+    /// Ends the request's sign-in on the portal and on the web origins of all sessions and services. The sign-out
+    /// takes effect on this node immediately, and on other nodes after replication.
     public void signOut(RequestHead head) throws IOException {
         identities.signInId(head).ifPresent(revocations::revoke);
     }

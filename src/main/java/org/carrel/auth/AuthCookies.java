@@ -15,8 +15,8 @@ public final class AuthCookies {
     public static final String SESSION = "carrel_session";
     public static final String VERIFIER = "carrel_verifier";
     public static final String VISITOR = "carrel_visitor";
-    /// Replaces `PORTAL` and `SESSION` in frames on other sites. The cookie has its own name, because a browser may
-    /// send both.
+    /// The cookie that replaces `PORTAL` and `SESSION` in a frame on another site. It needs its own name, because a
+    /// browser may send it together with the normal cookie.
     public static final String FRAME = "carrel_frame";
     /// Indicates that the browser is currently signing in on behalf of a frame.
     public static final String POPUP = "carrel_popup";
@@ -35,8 +35,8 @@ public final class AuthCookies {
 
         record None() implements Found {}
 
-        /// The request has several cookies with the same name, so another party has set one. None of them is
-        /// trusted.
+        /// The request has several cookies with the same name. Carrel sets only one, so another party must have
+        /// set the rest. None of them is trusted.
         record Several() implements Found {}
 
         default Optional<String> one() {
@@ -89,9 +89,11 @@ public final class AuthCookies {
                 nameOn(scheme, name) + "=" + value + attributes + (scheme.equals("https") ? "; Secure" : ""));
     }
 
-    /// Returns a header that sets a cookie that also works in a frame on another site. In a frame, the cookie is
-    /// `Partitioned` by the embedding site (CHIPS). Other requests get a normal cookie. Partitioning requires
-    /// `Secure`, which browsers accept over plain HTTP only from loopback hosts.
+    /// Returns a `Set-Cookie` header for a cookie that also works in a frame on another site. A request for a frame
+    /// gets a `Partitioned` cookie (CHIPS). Other requests get a normal cookie.
+    ///
+    /// Partitioning requires the `Secure` attribute. Over plain HTTP, browsers accept that attribute only from
+    /// loopback hosts.
     public static Header setInFrames(RequestHead head, String name, String value, Duration lifetime) {
         Header standard = set(head.scheme(), name, value, lifetime);
         boolean safe = head.scheme().equals("https")

@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.UserId;
 
-/// A method of authenticating users by name and password. Authenticators are tried in order, and the first that does
-/// not return `UnknownUser` decides.
+/// A method of authenticating users by name and password. Carrel tries the authenticators in order. The first verdict
+/// other than `UnknownUser` applies.
 public interface Authenticator {
     /// Returns a one-word name for log messages.
     String name();
@@ -81,7 +81,7 @@ public interface Authenticator {
             this.message = message;
         }
 
-        /// Returns the code with which pages select their own message.
+        /// Returns the key under which the portal's pages look up their text for this restriction.
         public String code() {
             return code;
         }

@@ -6,12 +6,12 @@ import java.time.InstantSource;
 import java.util.Optional;
 import org.carrel.base.http.RequestHead;
 
-/// Issues and verifies confirmations, which show that a signed-in user has recently re-authenticated with a password or
-/// at a provider. A confirmation is valid only with the cookie of the same sign-in. The server stores nothing, so every
-/// gateway accepts it.
+/// Issues and verifies confirmations. A confirmation is a signed token which shows that a user has recently
+/// re-authenticated. It is valid only for the sign-in for which it was issued. Every gateway can verify it without
+/// stored state.
 ///
-/// If apps share the portal's origin, only the requesting page keeps the confirmation (ADR 12). On an isolated portal,
-/// the confirmation lasts longer and the browser tab keeps it (ADR 12).
+/// If apps share the portal's web origin, only the requesting page keeps the confirmation. Otherwise the browser tab
+/// keeps the confirmation, which then lasts longer (ADR 12).
 public final class Confirmations {
     public static final Duration LIFETIME = Duration.ofMinutes(5);
     public static final Duration TAB_LIFETIME = Duration.ofMinutes(30);

@@ -24,8 +24,8 @@ public final class Csrf {
         this.identities = identities;
     }
 
-    /// Checks an unsafe request from a script. The request needs a matching Origin header, the token in
-    /// `X-Carrel-Token`, and a body that an HTML form cannot send.
+    /// Checks a script's request that uses an unsafe method, such as POST. The request needs a matching `Origin`
+    /// header, the CSRF token in `X-Carrel-Token`, and a body that an HTML form cannot send.
     /// @return the reason for rejecting the request, or empty if it is valid or needs no check
     public Optional<String> checkRequest(Request request) {
         RequestHead head = request.head();
@@ -48,8 +48,9 @@ public final class Csrf {
                 : Optional.of("the form has expired; reload the page");
     }
 
-    /// Returns the reason for rejecting a cross-origin request. The Origin header, which browsers send with every
-    /// unsafe request, must match exactly. Fetch Metadata can only cause a rejection.
+    /// Returns the reason for rejecting a cross-origin request, or empty for a same-origin request. Browsers send
+    /// the `Origin` header with every unsafe request, and that header must match exactly. The `Sec-Fetch-Site`
+    /// header is only an additional check.
     public static Optional<String> checkOrigin(RequestHead head) {
         var origins = head.headers("Origin");
         if (origins.size() != 1 || !origins.getFirst().equals(OriginCookie.originOf(head)))

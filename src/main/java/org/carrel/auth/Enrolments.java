@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import org.carrel.domain.user.Claims;
 
-/// Registers people whom an identity provider has authenticated as Carrel users. The methods block, so call them only
-/// on virtual threads.
+/// Registers people as Carrel users after an identity provider has authenticated them. The methods block, so call them
+/// only on virtual threads.
 @FunctionalInterface
 public interface Enrolments {
     /// Refuses everyone. Used when no identity provider is configured.
@@ -24,7 +24,8 @@ public interface Enrolments {
     sealed interface Enrolled {
         record Accepted(Account account) implements Enrolled {}
 
-        /// @param code the code with which pages select their own message, or `refused` if they have none
+        /// @param code the key under which the portal's pages look up their text, or `refused` if no such text
+        ///     exists
         /// @param reason a message that tells the user the reason and what to do
         record Refused(String code, String reason) implements Enrolled {
             public Refused(String reason) {

@@ -8,9 +8,9 @@ import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.app.AppId;
 
-/// Handles the cookie that holds a portal sign-in inside a frame on another site, and the grant that transfers the
-/// sign-in to the frame. The cookie expires when the portal cookie would expire without renewal. A grant is valid for
-/// `GRANT_LIFETIME`.
+/// Handles the cookie that holds a portal sign-in inside a frame on another site. The frame obtains this cookie in
+/// exchange for a grant, a signed token that is valid for `GRANT_LIFETIME`. The frame's cookie has the same expiry time
+/// as the portal cookie from which it was derived.
 final class FrameCookie {
     /// A grant is redeemed within a second, but its lifetime must allow for clock skew between gateways.
     static final Duration GRANT_LIFETIME = Duration.ofMinutes(5);

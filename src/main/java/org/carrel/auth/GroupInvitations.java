@@ -8,9 +8,11 @@ import org.carrel.cluster.store.ReplicatedStore;
 
 /// Tracks which invitation links for a group have been revoked. The links themselves are signed and not stored.
 ///
-/// Each link has a serial number, and a revocation covers all serial numbers up to the highest known one. The numbers
-/// are close to the time in milliseconds, because earlier versions put that time into their links. A new link's number
-/// is above every known revocation, so the order does not depend on the nodes' clocks.
+/// Each link has a serial number. A revocation covers all numbers known so far, and a new link gets a number above all
+/// revoked ones. This order does not depend on the nodes' clocks.
+///
+/// Serial numbers stay close to the time in milliseconds, because earlier Carrel versions put that time into their
+/// links.
 public final class GroupInvitations {
     private static final int MAX_GROUPS = 100_000;
     private static final int KEY_LENGTH = 17;
@@ -56,7 +58,7 @@ public final class GroupInvitations {
         return serial <= records.get(keyOf(group)).orElse(Serials.NONE).revoked;
     }
 
-    /// The stored records, by the same digest of the group's name that earlier versions use.
+    /// Returns the stored records. Each key is a digest of a group's name, as in earlier Carrel versions.
     public ReplicatedMap<Serials> records() {
         return records;
     }

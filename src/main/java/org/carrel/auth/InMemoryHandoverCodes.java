@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.HandOverCodes;
 
-/// Stores the handover codes for this node's sessions in memory, so a restart invalidates all codes. When the store is
-/// full, the oldest code is dropped.
+/// Stores the handover codes for this node's sessions. The codes exist only in memory and are lost when Carrel
+/// restarts. When the store is full, the oldest code is dropped.
 final class InMemoryHandoverCodes implements HandOverCodes {
     static final Duration LIFETIME = Duration.ofSeconds(60);
     static final int MAX_CODES = 10_000;

@@ -9,9 +9,11 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Visitor;
 
-/// The cookie that authenticates a user on the origin of a session or service. The cookie is bound to the user, the
-/// session or service, and the origin. It is valid for at most 12 hours, and only while the underlying portal sign-in
-/// lasts. Session IDs are never reused, so the cookie also becomes useless when the session ends.
+/// The cookie that authenticates a user on the web origin of one session or service. The cookie is valid for at most 12
+/// hours, and only while the user's portal sign-in lasts.
+///
+/// A session's cookie is bound to the session ID, which is never reused. The cookie therefore becomes useless when the
+/// session ends.
 final class OriginCookie {
     private static final String PURPOSE = "origin cookie";
 

@@ -10,20 +10,18 @@ import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.HandOverCodes;
 
-/// Gives a browser that is signed in to the portal a cookie for the origin of a session or service:
+/// Extends a browser's portal sign-in to the web origin of a session or service. The design follows PKCE (RFC 7636):
 ///
-/// 1. The origin sets a random verifier cookie and redirects to the portal with the challenge, which is the verifier's
+/// 1. The origin stores a random verifier in a cookie. It redirects to the portal with a challenge, the verifier's
 /// SHA-256 digest.
-/// 2. The portal, which knows the user and the session's owner, issues a single-use code. The code is valid for 60
-/// seconds and is bound to the user, session and challenge.
-/// 3. The origin redeems the code with the verifier and sets its own cookie.
+/// 2. The portal issues a single-use code. The code is valid for 60 seconds and is bound to the user, session and
+/// challenge.
+/// 3. The origin redeems the code with the verifier and sets its own sign-in cookie.
 ///
-/// An intercepted code is useless without the verifier, which only the browser and the origin see. The design follows
-/// PKCE (RFC 7636).
+/// An intercepted code is useless without the verifier, which only the browser and the origin see.
 ///
-/// Codes are stored on the session's node (`HandOverCodes`), so each step can go through a different gateway. The
-/// issuing gateway signs the user's identity, and the redeeming gateway verifies it. A code for a service is stored on
-/// the node of one of its replicas.
+/// The session's node stores the code (`HandOverCodes`), so each step can go through a different gateway. For a
+/// service, the node of one replica stores the code.
 public final class OriginHandover {
     static final Duration VERIFIER_LIFETIME = Duration.ofMinutes(15);
     private static final String PURPOSE = "hand-over";
@@ -37,8 +35,8 @@ public final class OriginHandover {
     }
 
     /// @param challenge the challenge to pass to the portal
-    /// @param cookie the verifier cookie to set on the origin, or empty if the browser already has one from another
-    ///     tab
+    /// @param cookie the verifier cookie to set on the web origin of the session or service, or empty if another
+    ///     tab has already received one
     public record StartResult(String challenge, Optional<Header> cookie) {}
 
     public StartResult start(RequestHead head) {

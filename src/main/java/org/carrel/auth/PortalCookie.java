@@ -44,8 +44,8 @@ final class PortalCookie {
                         it.audience().equals(Origin.PORTAL) && clock.instant().isBefore(it.expires()));
     }
 
-    /// Returns whether the sign-in is within its maximum age. An open connection may outlive its cookie, which an
-    /// open page cannot renew, but must not outlive the sign-in.
+    /// Returns whether the sign-in is within its maximum age. This age is the limit for open connections. The
+    /// cookie's expiry does not apply to them, because an open page cannot renew its cookie.
     boolean isWithinMaxAge(SignedIn signedIn) {
         return clock.instant().isBefore(signedIn.authenticatedAt().plus(MAX_SIGN_IN_AGE));
     }

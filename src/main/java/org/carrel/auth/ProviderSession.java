@@ -7,14 +7,15 @@ import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 
 /// Links a Carrel sign-in to the user's session at an identity provider. The sign-in ID (`SignedIn.login`) ends with a
-/// mark that is derived from the provider's session. Any gateway can therefore revoke all sign-ins of that session
-/// without knowing their IDs.
+/// mark, a digest of the provider's session ID. By revoking the mark, any gateway can end all linked sign-ins without
+/// knowing their IDs.
 final class ProviderSession {
     /// The length of the random part of a sign-in ID.
     private static final int BASE_ID_LENGTH = 43;
     /// A mark has 126 bits, which keeps a sign-in ID within the 64 characters that older nodes accept.
     private static final int MARK_LENGTH = 21;
-    /// A proxy's mark is shorter, so that the length of the ID identifies a sign-in through a proxy.
+    /// The length of the mark that ends the ID of a sign-in through a proxy. It differs from `MARK_LENGTH`, so that
+    /// such an ID can be recognized by its length.
     private static final int PROXY_MARK_LENGTH = 20;
 
     private ProviderSession() {}

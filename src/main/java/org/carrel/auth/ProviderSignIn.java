@@ -34,8 +34,8 @@ public final class ProviderSignIn {
     static final int MAX_ATTEMPTS = 5;
 
     private static final int MAX_CONCURRENT_CALLBACKS = 64;
-    /// The pages that ask for a confirmation. No other page receives one, because in path mode that page may belong
-    /// to a session.
+    /// The only pages that may receive a confirmation token after a re-authentication. In path mode, any other page
+    /// could belong to a session.
     private static final Pattern CONFIRMATION_PAGES =
             Pattern.compile("(/people|/account|/published(/[A-Za-z0-9-]+){0,4})(\\?.*)?");
 
@@ -107,9 +107,7 @@ public final class ProviderSignIn {
             return Optional.of(new Redirect(location, cookies));
         } catch (IOException unusable) {
             LOG.warn(
-                    "identity provider is unreachable provider={} because=\"{}\"",
-                    provider.id(),
-                    unusable.getMessage());
+                    "identity provider is unreachable provider={} reason=\"{}\"", provider.id(), unusable.getMessage());
             return Optional.empty();
         }
     }
@@ -262,15 +260,15 @@ public final class ProviderSignIn {
         } catch (IOException unreachable) {
             LOG.warn(
                     "could not sign the user out at the identity provider; the user"
-                            + " is signed out of Carrel only provider={} because=\"{}\"",
+                            + " is signed out of Carrel only provider={} reason=\"{}\"",
                     known[0],
                     unreachable.getMessage());
             return Optional.empty();
         }
     }
 
-    /// Handles a provider's back-channel logout by revoking, on all gateways, the sign-ins that belong to the
-    /// provider's session.
+    /// Handles a back-channel logout, with which a provider reports that a user's session there has ended. All
+    /// gateways then reject the Carrel sign-ins that came from that session.
     /// @return whether the logout token was accepted
     public boolean handleBackChannelLogout(RedirectProvider provider, String logoutToken)
             throws IOException, InterruptedException {
@@ -279,7 +277,7 @@ public final class ProviderSignIn {
             session = provider.verifyLogoutToken(logoutToken);
         } catch (IOException invalid) {
             LOG.warn(
-                    "rejected an invalid back-channel logout request provider={} because=\"{}\"",
+                    "rejected an invalid back-channel logout request provider={} reason=\"{}\"",
                     provider.id(),
                     invalid.getMessage());
             return false;

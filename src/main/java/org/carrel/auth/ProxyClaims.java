@@ -6,8 +6,8 @@ import java.util.Set;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.user.Claims;
 
-/// Reads the user identity that an authenticating proxy in front of Carrel sends in the headers of each request. The
-/// methods never block.
+/// Reads the user's identity from request headers. An authenticating proxy in front of Carrel adds these headers to
+/// each request. The methods never block.
 public interface ProxyClaims {
     /// Accepts no identities. Used when no proxy is configured.
     ProxyClaims NONE = new ProxyClaims() {

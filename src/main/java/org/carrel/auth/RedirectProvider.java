@@ -77,7 +77,8 @@ public interface RedirectProvider extends SubjectLookup, ProviderCheck {
         /// @param why the reason, for the log
         record Refused(String why) implements Verdict {}
 
-        /// The provider's clock differs too much from Carrel's clock for signed tokens to be validated.
+        /// Signed tokens cannot be validated, because the provider's clock differs too much from Carrel's
+        /// clock.
         record ClocksDiffer(Instant theirs, Instant ours) implements Verdict {}
 
         /// @param why the reason, for the log

@@ -22,11 +22,11 @@ import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 
-/// Identifies the sender of a request by a Carrel bearer token, or otherwise by the cookie of the requested origin.
-/// This costs one MAC and a few in-memory lookups. The user is looked up for every request, so a removed user loses
-/// access immediately.
+/// Identifies the sender of a request by a Carrel bearer token, or otherwise by a sign-in cookie. The user is looked up
+/// for every request, so a removed user loses access immediately.
 ///
-/// Checking a password is too slow for an event loop, and is left to `SignInService`.
+/// Each check costs one MAC and a few in-memory lookups. Password checks are too slow for an event loop, so
+/// `SignInService` handles them.
 public final class RequestAuthenticator implements Identities, ClientLogins, SignedTokens {
     private static final Identity NOBODY = new Identity.Nobody();
     /// Publishing clients use the `Key` scheme.
@@ -106,9 +106,11 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
         return AuthCookies.find(head, AuthCookies.PORTAL).one().flatMap(portal::read);
     }
 
-    /// A sign-in through an authenticating proxy is valid only while the proxy reports the same identity, because
-    /// another user may since have signed in to the proxy with this browser. On a session origin the proxy's
-    /// headers may be absent, because few proxies authenticate those origins.
+    /// For a sign-in through an authenticating proxy, checks that the proxy still reports the same identity.
+    /// Another user may since have signed in to the proxy with this browser.
+    ///
+    /// A request to a session origin also passes without the proxy's headers, because few proxies authenticate
+    /// those host names.
     private boolean matchesProxyIdentity(SignedIn signedIn, RequestHead head) {
         Optional<String> original = ProviderSession.proxyMarkOf(signedIn.login());
         if (original.isEmpty()) return true;

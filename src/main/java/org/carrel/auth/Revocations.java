@@ -12,13 +12,13 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.user.Owner;
 
-/// Records which sign-ins have been revoked. A cookie is validated by its signature alone, so every gateway must know
-/// which sign-ins have ended. A sign-out takes effect even if the disk is full.
+/// Records which sign-ins have been revoked. A cookie's signature stays valid after a sign-out, so every gateway needs
+/// these records to reject the cookie. A sign-out takes effect even if the disk is full.
 public final class Revocations {
     public static final int MAX_SIGN_OUTS = 50_000;
 
-    /// A gateway that was cut off may have renewed the cookie, so a sign-out is kept as long as a sign-in can last.
-    /// The extra day covers a clock that is behind.
+    /// How long a sign-out is stored. A disconnected gateway may miss the sign-out and keep renewing the cookie, so
+    /// the period covers the maximum age of a sign-in. The extra day allows for a clock that is behind.
     static final Duration RETENTION = PortalCookie.MAX_SIGN_IN_AGE.plusDays(1);
 
     private static final Pattern SIGN_IN_ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
@@ -34,8 +34,8 @@ public final class Revocations {
     private static final RecordType<UserSignOuts> USER_SIGN_OUTS = RecordType.of(
                     "user-sign-outs", UserSignOuts.class, UserSignOuts::merged, MAX_USERS)
             .failingOnDamage();
-    /// Beyond `MAX_SIGN_OUTS` sign-outs, the oldest are dropped, and every cookie that was issued before them is
-    /// refused instead.
+    /// A cutoff time: all cookies that were issued earlier are refused. When more than `MAX_SIGN_OUTS` sign-outs
+    /// are stored, the cutoff replaces the oldest ones.
     private static final RecordType<Instant> CUTOFF = RecordType.of(
                     "sign-out-cutoff",
                     Instant.class,

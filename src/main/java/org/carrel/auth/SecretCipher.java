@@ -10,8 +10,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.carrel.base.RandomBytes;
 
-/// Encrypts secrets that are stored in places with readers who must not be able to use them. The cipher is AES-256-GCM,
-/// and the output is encoded in Base64.
+/// Encrypts secrets before they are stored, so that someone who can read the storage cannot use them. The cipher is
+/// AES-256-GCM, and the output is encoded in Base64.
 final class SecretCipher {
     private static final String CIPHER = "AES/GCM/NoPadding";
     private static final int NONCE_BYTES = 12;

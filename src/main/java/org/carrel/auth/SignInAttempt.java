@@ -53,8 +53,8 @@ public record SignInAttempt(
                 next);
     }
 
-    /// Parses an attempt that Carrel serialized.
-    /// @return empty if another version wrote the text in a different format
+    /// Parses the output of `text()`.
+    /// @return empty if another Carrel version wrote the text in a different format
     static Optional<SignInAttempt> parse(String text) {
         String[] parts = text.split(" ", -1);
         if (parts.length != 8) return Optional.empty();

@@ -3,11 +3,14 @@ package org.carrel.auth;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Creates and parses the ID of a sign-in (`SignedIn.login`).
+/// Creates and parses the ID of a sign-in (`SignedIn.login`). An ID has these parts:
 ///
-/// The first 43 characters consist of the prefix "after", seven base-36 digits and 186 random bits. The digits are the
-/// number of the user's last sign-out from all browsers. The marker of a `ProviderSession` may follow. Earlier versions
-/// made all 43 characters random, and accept no other length.
+/// 1. The prefix "after".
+/// 2. The user's latest sign-out sequence number (see `UserSignOuts`), as seven base-36 digits.
+/// 3. 186 random bits.
+/// 4. Optionally, the mark of a `ProviderSession`.
+///
+/// The first three parts take 43 characters. Earlier Carrel versions made all 43 random, and accept no other length.
 final class SignInId {
     private static final String PREFIX = "after";
     private static final int DIGITS = 7;
@@ -25,7 +28,7 @@ final class SignInId {
                 + providerMark.orElse("");
     }
 
-    /// Returns the sign-out number in the ID, or empty if an earlier version created the ID.
+    /// Returns the sign-out sequence number in the ID, or empty if an earlier Carrel version created the ID.
     static OptionalLong signOutNumber(String id) {
         if (!id.startsWith(PREFIX)) return OptionalLong.empty();
         try {

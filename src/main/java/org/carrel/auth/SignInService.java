@@ -26,8 +26,8 @@ public final class SignInService {
     private static final int MAX_NAME_LENGTH = 256;
     private static final int MAX_PASSWORD_LENGTH = 1024;
     private static final int MAX_WAITING = 64;
-    /// The maximum number of sign-ins that may wait for identity providers. The remaining capacity lets users in
-    /// the users file sign in while a provider is slow.
+    /// The maximum number of sign-ins that may wait for identity providers. The other half of `MAX_WAITING` stays
+    /// free, so that a slow provider cannot block the users in the users file.
     static final int MAX_WAITING_FOR_PROVIDERS = MAX_WAITING / 2;
 
     private static final Duration BUSY_RETRY_DELAY = Duration.ofSeconds(2);

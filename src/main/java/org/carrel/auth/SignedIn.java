@@ -57,7 +57,7 @@ record SignedIn(
                 : new Origin.OfSession(new SessionId(encoded));
     }
 
-    /// Returns empty if another version wrote the text in a different format.
+    /// Parses the output of `text()`. Returns empty if another Carrel version wrote the text in a different format.
     static Optional<SignedIn> parse(String text) {
         String[] parts = text.split("\\|", -1);
         if (parts.length != 8) return Optional.empty();

@@ -40,9 +40,11 @@ public final class Signer {
         this.currentKeyId = keys.keySet().iterator().next();
     }
 
-    /// Opens the key file, and creates it if necessary. Each line contains one key: 8 hex digits, a space, and 32
-    /// bytes in Base64. To rotate the key, add a new first line, and remove the old line once everything signed
-    /// with the old key has expired.
+    /// Opens the key file, and creates it if necessary. Each line contains one key: an ID of 8 hex digits, a space,
+    /// and 32 bytes in Base64.
+    ///
+    /// To rotate the key, add a new first line. When everything signed with the old key has expired, remove the old
+    /// line.
     /// @throws IOException if the file cannot be read, is malformed, or is readable by other users
     public static Signer open(Path file) throws IOException {
         if (!Files.exists(file)) {
@@ -70,8 +72,8 @@ public final class Signer {
         return new Signer(keys);
     }
 
-    /// Returns a signer that signs with a key that all nodes of the cluster share. It still accepts signatures made
-    /// with this node's own keys.
+    /// Returns a signer that signs with the cluster's shared key. The new signer still accepts signatures made with
+    /// this node's own keys.
     /// @param shared the shared key, which must be 32 bytes long
     Signer withSharedKey(byte[] shared) {
         Map<String, Mac> all = new LinkedHashMap<>();
@@ -87,7 +89,8 @@ public final class Signer {
                 + ENCODER.encodeToString(mac(currentKeyId, purpose, payload));
     }
 
-    /// Returns the original text, or empty unless it was signed with a known key for this purpose.
+    /// Verifies a signed string and returns the original text. Returns empty if the signature is invalid, uses an
+    /// unknown key, or was made for another purpose.
     public Optional<String> verify(String purpose, String signed) {
         int first = signed.indexOf('.');
         int second = signed.indexOf('.', first + 1);

@@ -8,9 +8,9 @@ import org.carrel.domain.user.Subject;
 /// threads.
 @FunctionalInterface
 public interface SubjectLookup {
-    /// Returns the user's status. Carrel calls this method every 15 minutes while the user may be signed in, or has
-    /// a session or a token.
-    /// @param refreshToken the refresh token that was most recently returned
+    /// Returns the user's status at the identity provider. Carrel calls this method every 15 minutes for each user
+    /// who has a session, has a token, or may still be signed in.
+    /// @param refreshToken the latest refresh token that the provider issued for this user
     Status find(Subject subject, Optional<String> refreshToken) throws InterruptedException;
 
     sealed interface Status {

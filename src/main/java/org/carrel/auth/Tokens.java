@@ -41,8 +41,11 @@ public final class Tokens {
     private static final int MAX_RECORDS = 200_000;
     private static final int LENGTH = PREFIX.length() + 43;
     private static final int ID_LENGTH = 12;
-    /// A token that is created on an agent is valid only on that agent, for example to read its metrics. A revoked
-    /// token is kept for a day after it expires, because another node's clock may be behind.
+    /// The record type for tokens. A token that is created on an agent is valid only there, for example to read the
+    /// agent's metrics.
+    ///
+    /// The record of a revoked token is kept for a day after expiry, because a node whose clock is behind may still
+    /// accept the token.
     private static final RecordType<TokenRecord> TYPE = RecordType.of(
                     "tokens", TokenRecord.class, TokenRecord::merged, MAX_RECORDS)
             .writtenBy(NodeGroup.GATEWAYS_AND_LOCAL)
@@ -84,7 +87,8 @@ public final class Tokens {
         return store(user, scopes, lifetime, keyOf(digest, scopes), Optional.empty());
     }
 
-    /// Registers a publishing token that is not a secret, because its client signs each request. It lasts 365 days.
+    /// Registers a publishing token that is valid for 365 days. The token is not a secret: the client proves its
+    /// identity by signing each request.
     public Optional<TokenAnswer> registerSigned(UserId user, String digest, ClientKey key) throws IOException {
         require(Secrets.isWellFormed(digest), "invalid token digest");
         return store(user, Set.of(Scope.PUBLISH), MAX_LIFETIME, forSigning(digest), Optional.of(key));
@@ -228,9 +232,10 @@ public final class Tokens {
         return digest.substring(0, ID_LENGTH);
     }
 
-    /// Returns the storage key of a token. Publish-only tokens use a different key, which hides them from older
-    /// nodes that do not know the `publish` scope. Such a node would see a token without scopes, and would grant
-    /// access to the user's sessions.
+    /// Returns the key under which a token is stored. The key is normally the token's digest.
+    ///
+    /// A publish-only token gets a derived key, so that older nodes cannot find it. Those nodes do not know the
+    /// `publish` scope, and would let the token open the user's sessions.
     private static String keyOf(String digest, Set<Scope> scopes) {
         return scopes.equals(Set.of(Scope.PUBLISH)) ? forPublishing(digest) : digest;
     }
@@ -239,8 +244,8 @@ public final class Tokens {
         return Secrets.digest("publish " + digest);
     }
 
-    /// Returns the storage key for the token of a signing client. The separate key ensures that no node accepts the
-    /// token without a signature.
+    /// Returns the storage key for a token whose client signs each request. Lookups of bearer tokens never use this
+    /// key, so no node accepts the token without a signature.
     private static String forSigning(String digest) {
         return Secrets.digest("signed " + digest);
     }

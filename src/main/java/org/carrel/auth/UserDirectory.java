@@ -35,8 +35,8 @@ public interface UserDirectory {
         };
     }
 
-    /// Returns a counter that increases after any change that may have removed a user or reduced a user's
-    /// permissions. The counter of a fixed list never changes.
+    /// Returns a counter that increases whenever a user may have been removed or may have lost permissions. The
+    /// default implementation suits a directory that never changes.
     default long version() {
         return 0;
     }

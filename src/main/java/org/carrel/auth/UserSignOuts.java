@@ -8,15 +8,16 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.carrel.domain.user.Owner;
 
-/// Records in the replicated store when a user signed out from all browsers.
+/// A replicated record of the times when one user signed out from all browsers.
 ///
-/// Sign-outs are numbered, and each new sign-in carries the highest number that its gateway knew (see `SignInId`). A
-/// sign-out with a higher number ends the sign-in, regardless of the nodes' clocks. Sign-ins from earlier versions have
-/// no number, and are compared by time.
+/// Each sign-out has a sequence number. A new sign-in stores the highest number that its gateway knows (see
+/// `SignInId`). Any sign-out with a higher number ends that sign-in, regardless of the nodes' clocks. Sign-ins from
+/// earlier Carrel versions have no number, and are compared by time.
 ///
-/// A sign-out can exempt the sign-in that requested it. The key in both maps is the digest of the exempt sign-in, or
-/// `""` if there is none. Keeping the two highest entries is enough, because no sign-in is exempt from both.
-/// @param numbers the number of the last sign-out for each key
+/// A sign-out can exempt the sign-in that requested it. Both maps are keyed by the digest of the exempt sign-in's ID,
+/// or by `""` for no exemption. Each map needs only its two highest entries, because a sign-in is exempt from at most
+/// one entry.
+/// @param numbers the sequence number of the last sign-out for each key
 /// @param seconds the time of that sign-out, in seconds since 1970
 public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds) {
     public static final UserSignOuts NONE = new UserSignOuts(Map.of(), Map.of());
@@ -24,7 +25,8 @@ public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds)
     /// A digest of this length has 126 bits.
     private static final int DIGEST_LENGTH = 21;
 
-    /// Keeps the numbers short enough for a `SignInId`, however wrong a clock is.
+    /// Caps the time from which sign-out sequence numbers are derived. The numbers then fit into a `SignInId` even
+    /// if a clock is far ahead.
     private static final long MAX_SECONDS =
             Instant.parse("3000-01-01T00:00:00Z").getEpochSecond();
 
@@ -46,8 +48,8 @@ public record UserSignOuts(Map<String, Long> numbers, Map<String, Long> seconds)
         return numbers.values().stream().max(Long::compare).orElse(0L);
     }
 
-    /// Adds a sign-out. Its number is at least the time in seconds, so that it also exceeds the numbers of earlier
-    /// sign-outs that this node has not received.
+    /// Adds a sign-out. This node may have missed earlier sign-outs, and the new sequence number must exceed theirs
+    /// too. Every sequence number is therefore at least the sign-out's time in seconds.
     public UserSignOuts plus(Instant at, String exemptionKey) {
         long number = Math.max(lastNumber() + 1, Math.min(at.getEpochSecond(), MAX_SECONDS));
         return merged(new UserSignOuts(Map.of(exemptionKey, number), Map.of(exemptionKey, at.getEpochSecond())));

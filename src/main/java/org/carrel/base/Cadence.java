@@ -3,11 +3,11 @@ package org.carrel.base;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// Computes the pauses of one polling thread. Pauses end at multiples of their interval on a shared clock, so that an
-/// idle process wakes once for all its polls. Waking costs more than a poll does.
+/// Computes the pauses of one polling thread. Waking an idle process costs more than a poll does. Pauses therefore end
+/// at multiples of their interval on a shared clock, which wakes all polling threads together.
 ///
-/// No pause is longer than the interval. The first pause has the full length, because a component that has just started
-/// needs no poll yet.
+/// No pause is longer than the interval. The first pause lasts a full interval, because a component that has just
+/// started needs no poll yet.
 public final class Cadence {
     private final LongSupplier nanoTime;
     private boolean hasPaused;

@@ -6,9 +6,10 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
-/// A version of Carrel and the commit that it was built from. People are shown both, as `0.2.0 (1a2b3c4d)`; fields that
-/// programs read hold the number and the commit separately.
-/// @param commit abbreviated; null for a build without Git, and for a node that does not report its commit
+/// A version of Carrel and the commit that it was built from. The display form is `0.2.0 (1a2b3c4d)`. Machine-readable
+/// output has a separate field for each part.
+/// @param commit the abbreviated commit hash; null for a build without Git, and for a node that does not report its
+///     commit
 public record ProgramVersion(String number, @Nullable String commit) {
     private static final int COMMIT_LENGTH = 8;
     private static final ProgramVersion CURRENT = load();
@@ -26,7 +27,8 @@ public record ProgramVersion(String number, @Nullable String commit) {
                 : new ProgramVersion(text.substring(0, open), text.substring(open + 2, text.length() - 1));
     }
 
-    /// Maven writes the resource; see `pom.xml`. It is missing if the classes were compiled by another tool.
+    /// Reads the version from `carrel-version.properties`, which Maven writes (see `pom.xml`). A build with another
+    /// tool lacks this resource.
     private static ProgramVersion load() {
         Properties build = new Properties();
         try (InputStream in = ProgramVersion.class.getResourceAsStream("/carrel-version.properties")) {

@@ -105,8 +105,8 @@ final class AnsibleInventory {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /// Returns the group name for a state. Ansible allows only letters, digits and `_`, and future states may
-    /// contain other characters.
+    /// Returns the Ansible group name for a node state, such as `carrel_up`. Ansible allows only letters, digits
+    /// and `_`. Other characters, which a future state may contain, become `_`.
     private static String group(String state) {
         return ALL + "_" + state.replaceAll("[^A-Za-z0-9_]", "_");
     }

@@ -15,10 +15,11 @@ import org.carrel.web.api.Me;
 import org.carrel.web.api.TokenAnswer;
 import org.carrel.web.api.TokenRequest;
 
-/// Obtains a token that the user approves in a browser, for users who have no password in Carrel.
+/// Obtains a token for a user who has no password in Carrel. The user approves the token in a browser, much as in the
+/// device authorization grant (RFC 8628).
 ///
-/// The flow resembles the device authorization grant (RFC 8628), but the client generates the token and the approval
-/// page receives only its digest. Gateways therefore store no pending requests, and the client can poll any gateway.
+/// This client generates the token itself, and puts only its digest into the approval link. The client then tries the
+/// token until it works. No gateway stores a pending request, so any gateway can answer.
 record BrowserTokenFlow(ServerOptions server, CommandEnvironment environment) {
     private static final Duration APPROVAL_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

@@ -88,7 +88,8 @@ public final class CommandErrorMessages {
         return "\n" + scopeHint(scope.hasMatch() ? scope.group(1) : "admin", context.tokenCommand());
     }
 
-    /// Returns advice for a user whose account may have a permission that the current token lacks.
+    /// Returns a hint on how to get a token with the missing scope. The user's account may have the permission even
+    /// though the current token does not.
     static String scopeHint(String scope, String tokenCommand) {
         return "If your account has permission for this action, get a token that has the required scope: "
                 + tokenCommand.replaceAll(" --scope .*", "") + " --scope "

@@ -12,7 +12,7 @@ public enum CommandGroup {
     PUBLISHERS("Commands for publishing apps:"),
     ADMINISTRATORS("Commands for administrators:"),
     SERVER("Commands to run on a Carrel server:"),
-    /// Nested commands, and the commands for Carrel itself and its developers.
+    /// Commands that `carrel --help` omits: nested commands, internal commands and developer tools.
     UNLISTED("");
 
     private final String heading;

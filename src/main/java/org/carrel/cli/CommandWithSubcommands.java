@@ -3,7 +3,7 @@ package org.carrel.cli;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// The base class of the commands that only print their help if no subcommand is given.
+/// The base class of commands that group subcommands. Without a subcommand, such a command prints its help.
 public abstract class CommandWithSubcommands implements Runnable {
     @Spec
     CommandSpec spec = CommandSpec.create();

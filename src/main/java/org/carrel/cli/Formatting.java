@@ -13,14 +13,15 @@ import org.carrel.web.api.HomeReplicaInfo;
 /// that the text cannot inject terminal escape sequences.
 public final class Formatting {
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
-    /// Matches the positions where a spreadsheet formula could start. A spreadsheet that expects a different
-    /// separator ignores the quotes, so a cell can start after any separator.
+    /// Matches each position in a CSV cell where a spreadsheet formula could start. This includes the positions
+    /// after `,`, `;` and `|`. A spreadsheet that expects a different separator than Carrel writes ignores the
+    /// quotes, and may split the cell there.
     private static final Pattern FORMULA_START = Pattern.compile("(?:^|[,;|])[ \"]*+(?=[=+@-])");
 
     private Formatting() {}
 
     /// Formats a table. Each column is as wide as its widest cell, columns are two spaces apart, and lines have no
-    /// trailing spaces. Only states are colored.
+    /// trailing spaces. Colors apply only to cells that name a state, such as `ready`.
     public static List<String> table(List<String> titles, List<List<String>> rows, boolean colours) {
         int columns = titles.size();
         int[] width = new int[columns];

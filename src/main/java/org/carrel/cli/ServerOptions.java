@@ -72,11 +72,13 @@ public final class ServerOptions {
         return configureTrust(ApiClient.withToken(address, token.get().text()), environment);
     }
 
-    /// Returns a client for requests that a node accepts only on its local socket. The client sends no token,
-    /// because no token can authorize these requests.
+    /// Returns a client for requests that a node accepts only on its local socket. No token can authorize these
+    /// requests, so the client sends none.
+    ///
+    /// If the user specified a web address, this method does not fall back to the local socket. The user may have
+    /// meant another cluster.
     /// @param command the name of the command, for the error message
-    /// @throws CommandException if only a web address responds. If the user specified that address, the local
-    ///     socket is not used instead, because the address may belong to another cluster
+    /// @throws CommandException if Carrel was reached at a web address instead of the local socket
     public ApiClient localClient(CommandEnvironment environment, String command) throws IOException, CommandException {
         ApiClient client = configureTrust(ApiClient.anonymous(address(environment, true)), environment);
         if (client.isLocal()) return client;
@@ -95,9 +97,11 @@ public final class ServerOptions {
                                 : ". If the settings file is not in the default location, set CARREL_CONFIG."));
     }
 
-    /// Returns a client for publishing. CI pipelines can specify the server and key with `CONNECT_SERVER` and
-    /// `CONNECT_API_KEY`. These variables apply only if both are set and no other server is specified. They may
-    /// belong to a real Posit Connect server, and a key must never be sent to a different server.
+    /// Returns a client for publishing.
+    ///
+    /// CI pipelines can set `CONNECT_SERVER` and `CONNECT_API_KEY`, which are used only as a pair. If `--url` or
+    /// `CARREL_URL` is set, both variables are ignored. The key may belong to a real Posit Connect server, so it
+    /// must go only to the address in `CONNECT_SERVER`.
     public ApiClient publishingClient(CommandEnvironment environment) throws IOException {
         scopeArgument = " --scope use,publish";
         Optional<String> server = environment.variable("CONNECT_SERVER").map(it -> it.replaceAll("/__api__/?$", ""));
@@ -124,9 +128,9 @@ public final class ServerOptions {
                         .filter(Files::exists));
     }
 
-    /// Returns whether the client may see the data of all users. Other clients receive only their own user's data.
-    /// @throws CommandException if an administrator uses a token without the admin scope, because they could
-    ///     mistake their own data for the complete list
+    /// Returns whether the server shows this client the data of all users, rather than only the caller's own data.
+    /// @throws CommandException if an administrator's token lacks the `admin` scope. The administrator could
+    ///     otherwise mistake a partial list for the complete one
     public boolean canSeeAllUsers(ApiClient client, CommandEnvironment environment)
             throws IOException, CommandException {
         if (client.isLocal()) return true;

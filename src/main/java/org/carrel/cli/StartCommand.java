@@ -194,7 +194,8 @@ final class StartCommand extends ApiCommand {
         };
     }
 
-    /// The fields of a home's REST resource that this command reads. The newest replica comes first.
+    /// The part of the REST response about a home directory that `carrel start` needs. The newest replica comes
+    /// first.
     record HomeStatus(
             @Nullable Instant silentSince, @Nullable List<HomeReplicaInfo> replicas) {}
 

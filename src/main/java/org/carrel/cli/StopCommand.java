@@ -50,8 +50,8 @@ final class StopCommand extends ApiCommand {
         return ExitCode.OK.code();
     }
 
-    /// Returns the warning that replaces the confirmation prompt when there is no terminal. Scripts that predate
-    /// the prompt keep working, and their logs show which session was stopped.
+    /// Returns a warning that names the stopped session, for a script's log. Without a terminal, the command prints
+    /// this warning instead of asking for confirmation, so that older scripts keep working.
     private String dataLossWarning(SessionInfo session) {
         return "Stopping " + describe(session) + ". Unsaved work is lost. Use --yes to suppress this warning.";
     }

@@ -39,7 +39,8 @@ public record History(Views views, Nodes nodes) {
         return new Found(sessions, responses.unreachable());
     }
 
-    /// Reads up to `MAX_PAGES` pages of the query, until `limit` sessions have passed the filter.
+    /// Searches the history for up to `limit` sessions that pass the filter. The search reads at most `MAX_PAGES`
+    /// pages of results.
     public Found search(HistoryQuery query, Predicate<Session> filter, int limit) throws InterruptedException {
         Map<SessionId, Session> found = new LinkedHashMap<>();
         Set<NodeName> unreachable = new HashSet<>();

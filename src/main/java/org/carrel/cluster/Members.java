@@ -11,7 +11,8 @@ public interface Members {
     sealed interface ForgetResult {
         record Done() implements ForgetResult {}
 
-        /// Some nodes can still reach the node, so it would rejoin immediately.
+        /// The node was not removed, because part of the cluster can still reach it. It would rejoin
+        /// immediately.
         record Reachable() implements ForgetResult {}
 
         record Unknown() implements ForgetResult {}

@@ -45,8 +45,8 @@ public interface Node {
     /// Returns the last lines of a session's log; see [Sessions#log].
     List<String> log(SessionId id, int lines) throws IOException, InterruptedException;
 
-    /// Returns the files that the node's sessions wrote. Calls on the result fail if the node's version has no
-    /// working copies.
+    /// Gives access to the files that the node's sessions wrote in their working copies. If the node's Carrel
+    /// version does not support working copies, calls on the result fail.
     WrittenFiles writtenFiles() throws IOException;
 
     /// Starts or stops draining the node. Existing sessions keep running.
@@ -69,11 +69,12 @@ public interface Node {
     List<AuditLine> audit(AuditQuery query) throws IOException, InterruptedException;
 
     /// Returns a summary of the node's users file.
-    /// @param known the digest of the caller's file; if it matches, the result lists no users
+    /// @param known the digest of the caller's own users file. If both files have this digest, the summary lists no
+    ///     users
     FileUsers fileUsers(String known) throws IOException, InterruptedException;
 
-    /// Returns a message for administrators that names the user's system account on the node, or explains why the
-    /// user has none.
+    /// Returns a message for administrators. The message names the user's system account on the node, or explains
+    /// why the user has none.
     String account(UserId user) throws IOException, InterruptedException;
 
     /// @throws IOException also if the node runs a version that does not report its clock

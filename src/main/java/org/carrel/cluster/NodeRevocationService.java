@@ -5,14 +5,14 @@ import java.time.Instant;
 import java.util.List;
 import org.carrel.domain.machine.NodeId;
 
-/// Manages the revoked nodes, whose connections no node of the cluster accepts.
+/// Manages the list of revoked nodes. The cluster refuses all connections from these nodes.
 public interface NodeRevocationService {
     /// Returns the revoked nodes, most recently revoked first.
     List<RevokedNode> present();
 
-    /// Revokes a node. The call returns when this node has stored the change, and the other nodes are notified
-    /// immediately.
-    /// @param node the node's name, or its ID if it is no longer in the member list
+    /// Revokes a node. The call returns when the local node has stored the change. The rest of the cluster is
+    /// notified immediately.
+    /// @param node the name of the node to revoke, or its ID if it is no longer in the member list
     /// @throws IOException if the change cannot be saved
     Answer revoke(String node) throws IOException;
 

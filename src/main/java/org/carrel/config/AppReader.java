@@ -113,8 +113,8 @@ public final class AppReader {
             "env",
             "pool");
 
-    /// The keys that are allowed for an app that gives each user a machine from a pool. The pool defines everything
-    /// else.
+    /// The only settings keys that an app with the `pool` setting may have. Such an app gives each user a whole
+    /// machine, which the pool's own settings define.
     private static final Set<String> MACHINE_APP_KEYS =
             Set.of("pool", "title", "description", "category", "users", "groups");
 
@@ -304,8 +304,9 @@ public final class AppReader {
         });
     }
 
-    /// Reads who may use the app. An empty list allows only administrators, so that removing the last name does not
-    /// open the app to everybody. Omitting the lists allows all signed-in users.
+    /// Reads the `users` and `groups` settings, which say who may use the app. If both are omitted, all signed-in
+    /// users may use it. If they are present but list no one, only administrators may. Removing the last name
+    /// therefore does not open the app to everybody.
     static Audience audience(SectionReader section, Optional<Visitors> visitors) {
         Set<UserId> users = new HashSet<>(section.list("users", AppReader::user).orElse(List.of()));
         Set<String> groups =

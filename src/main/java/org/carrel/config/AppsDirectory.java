@@ -103,8 +103,8 @@ final class AppsDirectory {
         return all;
     }
 
-    /// Returns a string that changes whenever the name, modification time or size of a file that `scan` examines
-    /// changes.
+    /// Returns a string for detecting changes in the apps directory. It covers the name, modification time and size
+    /// of each file that `scan` examines.
     String fingerprint() {
         StringBuilder text = new StringBuilder();
         for (Path child : children(new SettingsReport.Collector())) {
@@ -202,8 +202,8 @@ final class AppsDirectory {
         }
     }
 
-    /// Returns whether the directory is served as an app even if a configured app also uses it, as released
-    /// versions do.
+    /// Returns whether the directory becomes an app of its own, even if an app in the settings file already uses
+    /// its files. This preserves the behavior of earlier Carrel releases.
     private static boolean isExplicitApp(Path child) {
         ShinyFiles.Kind kind = ShinyFiles.in(child).kind();
         return AppId.isWellFormed(child.getFileName().toString())
@@ -218,8 +218,8 @@ final class AppsDirectory {
                 || DirectoryManifest.isApp(child);
     }
 
-    /// Infers the app's kind from its files, for use when its settings name no kind. If the settings name a
-    /// container image, a document in the directory is treated as documentation and not as the app.
+    /// Infers an app's kind from the files in its directory. The result applies if the app's settings name no kind.
+    /// For a container app, a document in the directory counts as documentation, not as something to run.
     private Optional<KindId> kind(Path child, SettingsTree.Fields fragment) {
         if (FrameworkReader.KEYS.stream().anyMatch(key -> fragment.get(key).isPresent()))
             return kinds.kindWith(KindTrait.DETECTS_FRAMEWORKS);

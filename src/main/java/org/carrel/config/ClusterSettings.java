@@ -66,9 +66,9 @@ public record ClusterSettings(
         this(name, key, address, peerPort, port, peers, peersFile, mdns, strategy, Web.NONE, DEFAULT_FAILOVER_DELAY);
     }
 
-    /// The settings for nodes that are reachable only over HTTP. Such a connection gives access to what runs on a
-    /// node, but does not make the node a cluster member.
-    /// @param acceptsPeers whether this node also accepts peer connections at a path of its public listener
+    /// The settings for connecting to nodes that are reachable only over HTTP. Such a connection gives access to a
+    /// node's sessions and services, but does not make that node a cluster member.
+    /// @param acceptsPeers whether the local node also accepts peer connections at a path of its public listener
     /// @param peerUrls the peer URLs of other nodes, at most 1000
     public record Web(boolean acceptsPeers, List<PeerUrl> peerUrls) {
         public static final Web NONE = new Web(false, List.of());

@@ -13,8 +13,8 @@ import org.carrel.domain.app.Container.Volume;
 
 /// Reads an app's container settings, from either the short form `image` or the full `container` section.
 public final class ContainerReader {
-    /// The prefix of the placeholder for an image name that an import could not determine. The domain is reserved
-    /// by RFC 2606, so the placeholder can never pull somebody else's image.
+    /// The prefix of the placeholder that `carrel import` writes when it cannot determine an image name. The domain
+    /// `.invalid` is reserved (RFC 2606), so the placeholder can never match a real image.
     public static final String PLACEHOLDER_PREFIX = "to-be-completed.invalid/";
 
     private final Optional<List<String>> allowed;
@@ -29,7 +29,8 @@ public final class ContainerReader {
         return new ContainerReader(Optional.empty());
     }
 
-    /// Returns a reader that restricts images. It is used for apps that other people add.
+    /// Returns a reader that accepts only certain images. It is used for the apps directory, whose authors need not
+    /// be administrators.
     /// @param allowed the patterns of allowed images, as in `DockerSettings`
     static ContainerReader of(List<String> allowed) {
         return new ContainerReader(Optional.of(allowed));
@@ -104,7 +105,7 @@ public final class ContainerReader {
     private static String network(String name) {
         if (!Container.isNetwork(name))
             throw new InvalidValueException(
-                    "must be a container network other than the host network, such as `bridge` or `none`", name);
+                    "must be a container network such as `bridge` or `none` (`host` is not allowed)", name);
         return name;
     }
 }

@@ -26,8 +26,9 @@ public record DefaultPaths(Path settings, Path state, Path run) {
         return new DefaultPaths(xdg(environment, "XDG_CONFIG_HOME", home, ".config"), state, run);
     }
 
-    /// Returns the paths of a demo node, which are separate from those of a real installation. Root's demo also
-    /// uses `/var/lib`, because sessions run as other system users, who cannot access `/root`.
+    /// Returns the paths of a demo node, which are separate from those of a real installation. If root runs the
+    /// demo, its files go under `/var/lib`. Sessions run as other system users, who could not access files under
+    /// `/root`.
     /// @param node the name of the node, such as `n1`
     public DefaultPaths demo(String node) {
         Path own = state.resolve("demo").resolve(node);

@@ -12,7 +12,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.route.Addresses;
 
-/// Tracks which host names are in use. Each host name belongs to exactly one service, to the portal or to sessions.
+/// Tracks which host names are in use. Each host name has only one use: the portal, one service, or session origins.
 public final class HostClaims {
     /// The maximum number of host names of one service.
     static final int MAX_HOSTS = 10;

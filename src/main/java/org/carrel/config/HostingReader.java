@@ -28,7 +28,8 @@ public final class HostingReader {
 
     private HostingReader() {}
 
-    /// Reads the `carrel.yaml` of a published app. Its other settings are for administrators, and are ignored.
+    /// Reads `storage`, `working-copy` and `whole-query` from the `carrel.yaml` of a published app. All other keys
+    /// in that file are ignored, because only administrators may set them.
     /// @throws IllegalArgumentException if the file is invalid
     public static Hosting ofBundle(Path directory) {
         SettingsReport.Collector findings = new SettingsReport.Collector();
@@ -46,9 +47,9 @@ public final class HostingReader {
                 hosting.storage(), hosting.workingCopy() || !section.has("working-copy"), hosting.wholeQuery());
     }
 
-    /// @param conflict another setting of the app that rules out storage
-    /// @param hasSessionTokens whether sessions get access tokens; storage disables the tokens, so it must then be
-    ///     requested explicitly
+    /// @param conflict describes a setting of the app that cannot be combined with `storage`
+    /// @param hasSessionTokens whether sessions get access tokens. If so, `storage` is never enabled automatically,
+    ///     because it would turn those tokens off
     static Hosting read(
             SectionReader section, Optional<Path> directory, Optional<String> conflict, boolean hasSessionTokens) {
         boolean isRequested = section.flag("storage");
@@ -70,8 +71,9 @@ public final class HostingReader {
                 section.flag("whole-query"));
     }
 
-    /// Returns the setting that prevents the app from using storage, if any. A session with storage must start on
-    /// the node that has the storage directory, and must use that directory as its home.
+    /// Returns a description of the app setting that conflicts with `storage`, if any. Conflicts arise from two
+    /// requirements: a session must start on the node that holds the storage directory, and must use that directory
+    /// as its home.
     static Optional<String> conflict(Launching launching, boolean isService, boolean hasUsersFiles) {
         if (isService) return Optional.of("a service");
         if (hasUsersFiles) return Optional.of("an app that works with its users' own files");

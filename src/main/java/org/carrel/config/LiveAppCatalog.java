@@ -42,11 +42,10 @@ import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Provides the apps from the settings file and the apps directory, and the portal's branding, and reloads them when
-/// they change.
+/// Provides the current apps and the portal's branding. Apps come from the settings file and the apps directory.
 ///
-/// A single thread polls the files every second. All other threads see the last valid state. An invalid change is not
-/// applied, and is reported by `lastProblem`.
+/// A single thread checks these files every second and reloads them after a change. If a change is invalid, the last
+/// valid state stays in effect, and `lastProblem` reports the errors.
 public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LiveAppCatalog.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -104,8 +103,9 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         }
     }
 
-    /// The files and directories that the settings and the apps were read from or refer to.
-    /// @param areValid false while the settings file has errors; the earlier paths are then still included
+    /// The files and directories that the settings and apps depend on.
+    /// @param areValid false while the settings file has errors. In that case, `paths` also includes the paths from
+    ///     earlier loads
     public record Inputs(Set<Path> paths, boolean areValid) {}
 
     private record CachedCheck(App app, Optional<String> startProblem, Instant at) {}
@@ -197,7 +197,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         return branding().logo().flatMap(file -> Logos.at(Path.of(file)));
     }
 
-    /// Returns the last valid settings. Only their reloadable parts are in effect.
+    /// Returns the last valid settings that were read. They may contain changes that take effect only when Carrel
+    /// restarts.
     public Settings settings() {
         return state.settings();
     }
@@ -225,7 +226,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         }
     }
 
-    /// Reloads first, so that the result matches the settings file on disk.
+    /// Returns the files and directories that the settings depend on. The settings are reloaded first, so that the
+    /// result matches the settings file on disk.
     public Inputs inputs() throws IOException, InterruptedException {
         try {
             reload();
@@ -409,8 +411,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         if (app.directory().isEmpty()) return problemCheck.apply(app);
         Path directory = Path.of(app.directory().get());
         files.run(directory, DIRECTORY_TIMEOUT, () -> Files.exists(directory));
-        // Use a different path, so that this check is queued separately. It may start R, and a call with the short
-        // timeout that waited behind it would wrongly report a hanging disk.
+        // `FileTimeouts` queues calls by path, so appending "." gives this slow check its own queue. The check may
+        // start R. A call with the short timeout that waited behind it would wrongly report a hanging disk.
         return files.run(directory.resolve("."), PROBLEM_CHECK_TIMEOUT, () -> problemCheck.apply(app));
     }
 }

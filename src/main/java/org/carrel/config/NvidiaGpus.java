@@ -9,15 +9,16 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Lists the GPUs that the NVIDIA driver has detected, by UUID. NVIDIA's tools, CUDA and container engines accept these
-/// UUIDs, which do not change when another GPU fails. Source: NVIDIA driver README, "/proc Interface".
+/// Lists the GPUs that the NVIDIA driver has detected, by UUID. A GPU keeps its UUID even if another GPU in the machine
+/// fails. NVIDIA's tools, CUDA and container engines all accept UUIDs. Source: NVIDIA driver README, "/proc Interface".
 /// @param directory the driver's directory, which has one subdirectory for each GPU
 public record NvidiaGpus(Path directory) {
     /// The maximum number of GPUs in one machine.
     public static final int MAX_GPUS = 64;
 
     private static final String UUID = "GPU UUID:";
-    /// The driver prints this character in place of the UUID's digits if no program has used the GPU since boot.
+    /// If no program has used a GPU since boot, the driver prints this character in place of the digits of its
+    /// UUID.
     private static final String UNKNOWN = "?";
 
     public static NvidiaGpus ofThisMachine() {

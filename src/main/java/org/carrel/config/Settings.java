@@ -102,7 +102,7 @@ public record Settings(
         return with(node, cluster, catalog, all);
     }
 
-    /// Returns a copy that contains only the settings that require a restart to change.
+    /// Returns a copy without the reloadable settings. The remaining settings change only when Carrel restarts.
     Settings withoutReloadable() {
         Map<SettingsSection<?>, Object> fixed = new HashMap<>(sections);
         fixed.keySet().removeIf(SettingsSection::isReloadable);

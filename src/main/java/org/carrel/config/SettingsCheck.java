@@ -56,7 +56,7 @@ public final class SettingsCheck {
     /// @param all the users who can sign in
     public record UsersFileContents(List<Principal> all, List<Fault> faults) {}
 
-    /// The checks of this machine that other packages implement.
+    /// Checks that inspect this machine, such as its files and system accounts. Other packages implement them.
     public interface MachineChecks {
         /// Returns the reason why the app cannot start on this node, if any.
         Optional<String> startProblem(App app);
@@ -74,8 +74,8 @@ public final class SettingsCheck {
         /// Returns the problems that prevent users from signing in with the provider.
         List<String> faults(ProviderSettings provider);
 
-        /// Returns the differences from other nodes' users files, as reported by the Carrel server that runs on
-        /// this machine.
+        /// Returns the differences between this node's users file and those of other nodes. The information
+        /// comes from the Carrel server that runs on this machine.
         List<String> differingUsers();
 
         /// Returns the reason why sessions' memory limits cannot be enforced on this machine, if any.
@@ -87,8 +87,8 @@ public final class SettingsCheck {
         /// Returns the reasons why some users cannot use the system accounts that they are mapped to.
         List<String> accountProblems(SystemAccountMapping accounts);
 
-        /// Returns the reason why users with a system account cannot open a session with the given PAM service,
-        /// if any.
+        /// Returns the problem, if any, that prevents system accounts from opening a PAM session with the given
+        /// service.
         Optional<String> pamProblem(String service);
     }
 
@@ -186,8 +186,8 @@ public final class SettingsCheck {
         });
     }
 
-    /// Users added with `carrel user add` are stored in the user registry. A registry that only root can read may
-    /// contain users, so it does not count as empty.
+    /// Returns whether the user registry, to which `carrel user add` writes, is known to be empty. Returns false if
+    /// this process cannot access the registry, because it may contain users.
     private static boolean isRegistryEmpty(Settings settings) {
         return Stream.of("store/users.jsonl", "auth/register")
                 .map(settings.stateDirectory()::resolve)
@@ -326,8 +326,8 @@ public final class SettingsCheck {
                 + "\n  audit log: " + settings.stateDirectory().resolve("audit/audit.jsonl") + "\n";
     }
 
-    /// Describes the headers that trusted proxies must overwrite. Carrel cannot verify that they do, and otherwise
-    /// any client can impersonate any user.
+    /// Describes the identity headers that each authenticating proxy must overwrite. If a proxy passes on a
+    /// client's own values, the client can impersonate any user. Carrel cannot detect this mistake.
     private static String proxies(Settings settings) {
         StringBuilder text = new StringBuilder();
         for (ProviderSettings provider : settings.signIn().providers())

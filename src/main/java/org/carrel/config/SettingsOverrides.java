@@ -27,7 +27,8 @@ final class SettingsOverrides {
 
     private static final Pattern KIND_OF_APP = Pattern.compile("CARREL_APPS_([A-Z0-9][A-Z0-9_]*)_KIND");
 
-    /// The paths of the core's settings except those of apps, which depend on the settings file.
+    /// The dotted paths of the core settings, such as `node.name`. App settings are not listed, because their paths
+    /// contain the app names from the settings file.
     private static final List<String> CORE_PATHS = List.of(
             "listen",
             "hosts",

@@ -44,7 +44,8 @@ import org.carrel.domain.visitor.VisitorLimits;
 /// Converts a parsed settings tree to validated [Settings]. Defaults are defined in this class and in `Limits.DEFAULT`.
 public final class SettingsReader {
     public static final int MAX_APPS = 500;
-    /// The limit of 100 bytes for a socket path, minus the length of `/`, a session ID and `/s`.
+    /// The maximum length of the run directory's path. A session's socket is `<run directory>/<session ID>/s`, and
+    /// a socket path is limited to 100 bytes.
     private static final int MAX_RUN_PATH_LENGTH = 81;
 
     private static final Map<String, PlacementStrategy> STRATEGIES = Map.of(
@@ -61,7 +62,7 @@ public final class SettingsReader {
     private final boolean allowsMissingKey;
     private final SettingsReport.Collector findings;
 
-    /// @param allowsMissingKey whether the cluster key directory is allowed not to exist yet
+    /// @param allowsMissingKey whether to accept a cluster key directory that does not exist yet
     public SettingsReader(
             DefaultPaths defaultPaths,
             MachineSize machine,
@@ -177,10 +178,10 @@ public final class SettingsReader {
         return run;
     }
 
-    /// Returns whether the directory does not exist. If the check times out, the directory is assumed to exist.
+    /// Returns whether the directory is missing. If the check times out, the directory is assumed to exist.
     ///
-    /// The check runs in a child process. If the file server hangs, a thread of this process would block in the
-    /// kernel and prevent dropping root privileges, which all threads must do together (nptl(7)).
+    /// The check runs in a child process, because a hanging file server would block one of Carrel's threads in the
+    /// kernel. Carrel could then not drop root privileges, which all threads must do together (nptl(7)).
     private static boolean isMissing(Path directory) {
         try {
             Process process =
@@ -404,8 +405,8 @@ public final class SettingsReader {
                             + " that only the proxies in trusted-proxies can connect to " + listen.getFirst());
     }
 
-    /// Warns if the portal and the sessions share a parent domain, because a session's page can set cookies for
-    /// every parent domain of its host name.
+    /// Warns if the portal and the sessions share a parent domain. A session's page can set cookies for any parent
+    /// domain of its host name, and the browser would send those cookies to the portal.
     private static void warnOfSharedParent(SectionReader sessions, Optional<String> domain, List<String> hosts) {
         if (domain.isEmpty() || domain.get().equals("localhost")) return;
         for (String host : hosts)

@@ -28,7 +28,8 @@ public abstract class SettingsSection<T> {
     /// @param core the settings of the core, which are read first
     protected abstract T read(SectionReader top, Path base, Settings core);
 
-    /// Returns whether changes apply without a restart. Read such a section from `LiveAppCatalog.settings`.
+    /// Returns whether changes to this section apply without restarting Carrel. If so, get the section's current
+    /// value from `LiveAppCatalog.settings`.
     protected boolean isReloadable() {
         return false;
     }

@@ -9,7 +9,8 @@ public final class Excerpts {
         return text.length() > maxLength ? text.substring(0, maxLength) + "…" : text;
     }
 
-    /// Also replaces ASCII control characters with `?`, so that they do not reach a terminal.
+    /// Shortens the text like `of`, and replaces ASCII control characters with `?`, so that they do not reach a
+    /// terminal.
     public static String printable(String text, int maxLength) {
         return of(text, maxLength).replaceAll("\\p{Cntrl}", "?");
     }

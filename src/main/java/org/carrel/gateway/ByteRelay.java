@@ -7,8 +7,9 @@ import org.carrel.gateway.restart.HandoverMessage.Talk;
 import org.carrel.session.access.Lease;
 import org.jspecify.annotations.Nullable;
 
-/// The base class of relays. It pauses reading from one connection while the other cannot keep up, and closes each
-/// connection when the other closes.
+/// The base class of relays, which copy data between a client connection and an upstream connection. If the receiving
+/// side cannot keep up, the relay pauses reading from the sending side. If either connection closes, the relay closes
+/// the other.
 abstract class ByteRelay implements Relay {
     final SwitchingClient connection;
     final Channel client;
@@ -95,6 +96,7 @@ abstract class ByteRelay implements Relay {
         upstream.close();
     }
 
-    /// Returns the protocol state that another process needs to continue the relay, or null if there is none.
+    /// Returns the protocol state that the new Carrel process needs to continue this relay after a hot restart.
+    /// Returns null if the relay has no such state.
     abstract @Nullable Talk handoverState();
 }

@@ -19,15 +19,16 @@ import org.carrel.gateway.restart.HandoverMessage.Kept;
 import org.carrel.gateway.tls.ListenerTls;
 import org.jspecify.annotations.Nullable;
 
-/// An HTTP/1.1 client connection. It reads requests one at a time and passes each to an exchange.
+/// An HTTP/1.1 client connection, which reads one request at a time and passes it to an [Exchange]. A pipelined request
+/// waits until the current response is complete.
 ///
-/// Each request goes through the stages `HEAD`, `BODY` and `RESPONSE`. A protocol upgrade leads to `RELAY`. An early
-/// response, a refusal or the last request leads to `LINGER`, which closes the connection once the client has received
-/// everything.
+/// Each request goes through the stages `HEAD`, `BODY` and `RESPONSE`. Two other stages are possible:
+/// * `RELAY` follows a protocol upgrade.
+/// * `LINGER` follows the last request, a refused request, or a response that ends before the request body does. The
+///   connection closes once the client has received all output.
 ///
-/// Pipelined requests are not read until the current response is complete. The end of input is treated as a disconnect,
-/// because browsers never half-close. A client that negotiated HTTP/2 is passed to a `MultiplexedConnection` when its
-/// first bytes arrive.
+/// The end of input counts as a disconnect, because browsers never half-close. If the client negotiated HTTP/2, a
+/// `MultiplexedConnection` takes over when the first bytes arrive.
 final class ClientConnection extends ChannelInboundHandlerAdapter implements SwitchingClient, ClientConnections.Member {
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -51,7 +52,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     private @Nullable Exchange exchange;
     private @Nullable Relay relay;
     private int requests;
-    /// The current request, if it was retained because the event loop may parse other requests meanwhile.
+    /// The current request if it was retained, otherwise null. The event loop reuses one request object, so parsing
+    /// another request overwrites a request that was not retained.
     private @Nullable RawRequest retainedRequest;
     private boolean lastRequest;
     private boolean responseStarted;
@@ -161,8 +163,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         keepReading(stage == Stage.HEAD && mayStartRequest() || stage == Stage.LINGER || reader.isEmpty());
     }
 
-    /// Returns whether a new request may start. During a hot restart, new requests on unencrypted connections wait
-    /// for the new process. Requests that have already started are answered normally.
+    /// Returns whether this connection may start to read a new request. During a hot restart, an unencrypted
+    /// connection only finishes its current request. Further requests wait for the new Carrel process.
     private boolean mayStartRequest() {
         return channel.isWritable() && (!loop.parts.isHandingOff() || ListenerTls.isEncrypted(channel));
     }
@@ -195,8 +197,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         if (retainedRequest == null) retainedRequest = loop.detachRequest();
     }
 
-    /// Returns the current request. It is parsed again if it was not retained, which happens when the workload
-    /// disconnects unexpectedly.
+    /// Returns the current request, and parses its head again if the request was not retained. This second parse is
+    /// needed when the session's process disconnects unexpectedly.
     @Override
     public RawRequest request() {
         if (retainedRequest == null) retainedRequest = parseAgain();
@@ -467,7 +469,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
         if (to.tryHandOver(new Kept(early), channel)) channel.close();
     }
 
-    /// Continues a handed-over connection with the bytes that the previous process had already read.
+    /// Resumes this connection in the new Carrel process after a hot restart.
+    /// @param early the bytes that the old process had already read from the client
     void resumeAfterHandover(byte[] early) {
         if (early.length == 0) return;
         channel.pipeline()

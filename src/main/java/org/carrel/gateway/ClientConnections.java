@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 final class ClientConnections {
     /// The operations that the event loop performs on each of its connections.
     interface Member {
-        /// Returns the connection's index in the list, or -1 if it is not in the list.
+        /// Returns the connection's index in [ClientConnections], or -1 if the connection is not listed there.
         int index();
 
         void setIndex(int index);
@@ -21,8 +21,8 @@ final class ClientConnections {
         /// Stops accepting requests, and lets the requests in progress finish.
         void drain();
 
-        /// Hands the connection over to the new process if it is idle. This is called repeatedly until the
-        /// connection is gone.
+        /// If the connection is idle, hands it over to the new Carrel process. A hot restart calls this method
+        /// repeatedly, until the connection has been handed over or closed.
         void handOver(GatewayHandoff to);
 
         void close();

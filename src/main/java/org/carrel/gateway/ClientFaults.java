@@ -19,14 +19,14 @@ final class ClientFaults {
 
     static void recordRefusal(EventLoopContext loop, InetAddress from, int status, String reason) {
         loop.parts.metrics.countRefusal(Refusal.of(status));
-        log.info("request refused status={} why=\"{}\" from={}", status, reason, from.getHostAddress());
+        log.info("request refused status={} reason=\"{}\" from={}", status, reason, from.getHostAddress());
     }
 
     static void recordHttp2Error(EventLoopContext loop, InetAddress from, Http2Exception reason) {
         loop.parts.metrics.countRefusal(
                 reason.error() == Http2Error.ENHANCE_YOUR_CALM ? Refusal.LIMIT : Refusal.MALFORMED);
         log.info(
-                "connection refused error={} why=\"{}\" from={}",
+                "connection refused error={} reason=\"{}\" from={}",
                 reason.error(),
                 reason.getMessage(),
                 from.getHostAddress());
@@ -35,7 +35,7 @@ final class ClientFaults {
     static void recordFailure(EventLoopContext loop, InetAddress from, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException failed) {
             loop.parts.metrics.countRefusal(Refusal.TLS);
-            log.debug("handshake failed from={} why=\"{}\"", from.getHostAddress(), failed.getMessage());
+            log.debug("handshake failed from={} reason=\"{}\"", from.getHostAddress(), failed.getMessage());
             return;
         }
         // A connection reset between two socket operations appears as "not connected".

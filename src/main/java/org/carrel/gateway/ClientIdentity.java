@@ -49,14 +49,14 @@ final class ClientIdentity {
         encrypted = ListenerTls.isEncrypted(channel);
     }
 
-    /// Returns whether a hot restart is in progress and this connection cannot be handed over because it uses TLS.
-    /// Its requests are sent to the new process instead.
+    /// Returns whether a hot restart is in progress and this connection uses TLS. The new Carrel process cannot
+    /// take over a TLS connection, so the old process redirects the connection's requests to the new process.
     boolean isLeftBehind() {
         return encrypted && loop.parts.isHandingOff();
     }
 
-    /// Sets the authority that the browser used, if the `SimulatedHost` header is missing or a trusted proxy has
-    /// changed it.
+    /// Sets the request's authority to the host and port that the browser used. This is needed if the `Host` header
+    /// is missing, or if a trusted proxy has rewritten that header.
     void resolveAuthority(RawRequest request) throws BadMessageException {
         // HTTP/1.0 health checks send no Host header, so use the local address.
         if (!request.hasHost()) request.overrideAuthority(ownAddress());
@@ -64,7 +64,7 @@ final class ClientIdentity {
         Addresses addresses = loop.parts.addresses.get();
         for (String authority : ForwardedHeaders.authorities(request.fields())) {
             String host = Addresses.hostIn(authority).toLowerCase(Locale.ROOT);
-            // Keep the `SimulatedHost` header, because it may include a port that the forwarded value lacks.
+            // Keep the `Host` header, because it may include a port that the forwarded value lacks.
             if (host.equals(request.host())) return;
             if (!addresses.servesHost(host)) continue;
             request.overrideAuthority(authority);

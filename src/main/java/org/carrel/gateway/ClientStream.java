@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One request on a `MultiplexedConnection`. To the router and to exchanges, it looks like an HTTP/1.1 connection with
-/// a single request. Anything that would close such a connection resets only this stream.
+/// One HTTP/2 stream of a `MultiplexedConnection`. The router and the exchanges treat the stream like an HTTP/1.1
+/// connection that carries a single request. An event that would close an HTTP/1.1 connection resets only this stream.
 final class ClientStream implements GatewayClient, ServerStream.Listener, StreamGate.PendingStream {
     private static final Logger log = LoggerFactory.getLogger(ClientStream.class);
     private static final byte[] NOTHING = new byte[0];
@@ -34,7 +34,8 @@ final class ClientStream implements GatewayClient, ServerStream.Listener, Stream
     /// The request head, which is kept until the response starts.
     private byte[] head = NOTHING;
     private int headBytes;
-    /// The request, if it was retained because the event loop may parse other requests meanwhile.
+    /// The request if it was retained, otherwise null. The event loop reuses one request object, so parsing another
+    /// request overwrites a request that was not retained.
     private @Nullable RawRequest retainedRequest;
     private @Nullable Exchange exchange;
     private int thread = NO_THREAD;
@@ -45,7 +46,8 @@ final class ClientStream implements GatewayClient, ServerStream.Listener, Stream
     private boolean deliveringBody;
     private boolean responseStarted;
     private int unflushedBytes;
-    /// The start of the body timeout: the last time that body data arrived or that the exchange was not reading.
+    /// The time from which the body timeout is measured. It is reset whenever body data arrives, and while the
+    /// exchange is not reading the body.
     private long bodySince;
     private long stuckSince;
 
@@ -233,14 +235,15 @@ final class ClientStream implements GatewayClient, ServerStream.Listener, Stream
         try {
             answer.write(bytes);
         } catch (BadMessageException invalid) {
-            log.error("could not convert response to HTTP/2 why=\"{}\"", invalid.reason());
+            log.error("could not convert response to HTTP/2 reason=\"{}\"", invalid.reason());
             abort();
         } finally {
             bytes.release();
         }
     }
 
-    /// Flushes only large writes. The connection flushes small responses together at the end of the batch.
+    /// Flushes only large writes. The connection flushes small responses together, after the event loop has handled
+    /// its current batch of I/O events.
     @Override
     public void flush() {
         if (unflushedBytes < Transport.LARGE_PIECE) return;
@@ -330,8 +333,9 @@ final class ClientStream implements GatewayClient, ServerStream.Listener, Stream
         if (exchange != null && exchange.isEndless()) abort();
     }
 
-    /// Handles a hot restart, in which a stream cannot be handed over. Requests to sessions finish in this process.
-    /// Event streams are aborted, because browsers reconnect them.
+    /// Finishes or aborts this stream during a hot restart, because the new Carrel process cannot take over an
+    /// HTTP/2 stream. A request to a session finishes in the old process. An event stream is aborted, because the
+    /// browser will reconnect.
     void onHotRestart(GatewayHandoff to) {
         Exchange going = exchange;
         if (going == null) return;

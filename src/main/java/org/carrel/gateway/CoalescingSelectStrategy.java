@@ -7,17 +7,19 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/// Batches I/O events while an event loop serves many clients, like interrupt coalescing in a network card
-/// (docs/adr/0055).
+/// Batches the I/O events of one event loop while that loop serves many clients (docs/adr/0055). The idea is the same
+/// as interrupt coalescing in a network card.
 ///
-/// Under heavy traffic, an event loop wakes up for every two or three messages and wakes the receiving process just as
-/// often. These wake-ups cost more than the messages. A busy loop therefore polls only once every
-/// `POLL_INTERVAL_NANOS`. A loop with few clients never adds a delay, however fast they send. Each instance belongs to
-/// one event loop.
+/// Without batching, a busy loop wakes up for every two or three messages. It wakes the process that receives the
+/// messages just as often. These wake-ups cost more than the messages themselves, so a busy loop polls only once every
+/// `POLL_INTERVAL_NANOS`.
+///
+/// A loop with few clients never adds a delay, even if those clients send fast.
 final class CoalescingSelectStrategy implements SelectStrategy {
     /// The minimum time between polls on a busy loop. The kernel adds about 50 µs to each sleep.
     static final long POLL_INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
-    /// The window in which clients are counted. The result applies during the next window.
+    /// The length of the time window in which the event loop counts its clients. The count determines whether the
+    /// loop is treated as busy in the next window.
     static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     /// The loop is busy if this many of the 64 bits in `clients` are set, which corresponds to about 30 clients.
     private static final int BUSY_THRESHOLD = 24;

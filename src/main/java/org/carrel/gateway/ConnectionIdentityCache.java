@@ -8,16 +8,18 @@ import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.domain.route.Origin;
 import org.carrel.gateway.http1.RawRequest;
 
-/// Caches the identity for the `Cookie` and `Authorization` headers on one connection, so that the same cookie is not
-/// verified for every image on a page. Entries are kept per origin, because one HTTP/2 connection serves all of a
-/// browser's sessions.
+/// Caches the user identity that results from the `Cookie` and `Authorization` headers on one connection. The gateway
+/// then need not verify the same cookie for every image on a page.
+///
+/// Each web origin has its own entry, because a browser reaches the web origins of all its sessions over one HTTP/2
+/// connection.
 final class ConnectionIdentityCache {
     /// Entries are short-lived, because credentials can expire.
     private static final long TTL_NANOS = TimeUnit.SECONDS.toNanos(3);
-    /// The cache is cleared when it would exceed this number of origins.
+    /// The maximum number of web origins in the cache. Adding one more clears the cache.
     static final int MAX_ORIGINS = 32;
-    /// A longer credential replaces all other entries. This limits the memory for an unauthenticated connection to
-    /// little more than one request head.
+    /// If a credential is longer than this, the cache drops all other entries before storing it. An unauthenticated
+    /// client can therefore occupy little more memory than one request head.
     private static final int SHORT_CREDENTIAL_BYTES = 2048;
 
     private record CacheEntry(byte[] credential, Identity identity) {}
@@ -26,7 +28,8 @@ final class ConnectionIdentityCache {
     private long since;
     private long version;
 
-    /// @param current the version of the identity data, which changes on every revocation and then clears the cache
+    /// @param current the current version of the identity data. Every revocation changes the version, and a changed
+    ///     version clears the cache
     Optional<Identity> find(RawRequest request, Origin origin, long current, long now) {
         if (current != version || now - since > TTL_NANOS || entries.isEmpty()) {
             entries.clear();

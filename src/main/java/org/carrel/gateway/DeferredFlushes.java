@@ -5,10 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/// Collects the channels that were written to during a batch of I/O events, and flushes them all after the batch.
+/// Collects the channels that one event loop writes to during a batch of I/O events, and flushes them all after the
+/// batch.
 ///
-/// Waking an idle session process is the most expensive part of a small write. When a batch's messages are sent back to
-/// back, only the first has to wake the process. Each instance belongs to one event loop.
+/// The most expensive part of a small write is waking the session process that receives it. If messages are sent back
+/// to back, only the first has to wake that process.
 final class DeferredFlushes {
     private final Executor loop;
     private final List<Channel> waiting = new ArrayList<>();

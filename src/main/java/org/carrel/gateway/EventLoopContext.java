@@ -28,7 +28,8 @@ final class EventLoopContext {
     private RawRequest request;
     private byte[] responseHead = new byte[1024];
     private long ids;
-    /// The `System.nanoTime` of the last tick, which is precise enough for inactivity timeouts.
+    /// The `System.nanoTime` at the event loop's last timer tick. This value is precise enough for inactivity
+    /// timeouts.
     long now = System.nanoTime();
     /// The total size of the request heads of this loop's queued HTTP/2 streams.
     int waitingHeadBytes;
@@ -43,15 +44,15 @@ final class EventLoopContext {
         this.remote = parts.trust.map(trust -> new RemoteConnections(executor, transport.tcp(), trust));
     }
 
-    /// Updates `now`, for a timeout that is too short to start at the last tick. On an overloaded machine, that tick
-    /// can be seconds ago.
+    /// Sets `now` to the current time and returns it. Use this method to start a short timeout. Otherwise, `now`
+    /// holds the time of the last timer tick, which can be seconds old on an overloaded machine.
     long exactNow() {
         now = System.nanoTime();
         return now;
     }
 
-    /// Returns the connector for sessions on other nodes. It exists whenever a lease for a remote session does,
-    /// because both require the cluster key.
+    /// Returns the connections to sessions on other nodes, and fails if this node has no cluster key. A caller that
+    /// holds a lease for a remote session is safe, because getting that lease also requires the key.
     RemoteConnections remote() {
         return remote.orElseThrow(() -> new IllegalStateException(
                 "cannot reach a session on another node because this node has no cluster key"));
@@ -78,8 +79,8 @@ final class EventLoopContext {
         return new RawRequest(parts.limits.sizes().headFields());
     }
 
-    /// Returns the reusable buffer for parsing a response head. Its content is valid until the next response on
-    /// this loop.
+    /// Returns the reusable buffer for parsing a response head. The next response on this event loop overwrites the
+    /// buffer.
     byte[] headArray(int length) {
         if (responseHead.length < length) responseHead = new byte[length * 2];
         return responseHead;

@@ -12,11 +12,12 @@ import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 
-/// Streams server-sent events from a feed to a browser until either ends. A virtual thread reads the feed and pauses
-/// while the browser is slow, which lets the feed skip outdated events.
+/// Streams server-sent events from a feed to a browser, until the feed ends or the browser disconnects. A virtual
+/// thread reads the feed. If the browser is slow, the thread pauses, and the feed can skip events that become outdated
+/// meanwhile.
 ///
-/// Each event is `event: <name>`, `data: <line>` and an empty line (HTML standard, section 9.2). A comment line is sent
-/// after 15 seconds without an event.
+/// Each event is `event: <name>`, `data: <line>` and an empty line (HTML standard, section 9.2). After 15 seconds
+/// without an event, the stream sends a comment line.
 final class EventStream {
     private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(15);
     /// Tells the browser that the user was signed out. If the stream simply ended, the browser would reconnect
@@ -31,7 +32,8 @@ final class EventStream {
         /// Sends an ordinary response instead of a stream.
         void respond(Answer.Whole answer);
 
-        /// @param keepAlive whether the end of the response was marked, so that the connection can be reused
+        /// @param keepAlive whether the connection can be reused, which requires that the client can detect the
+        ///     end of the response
         void ended(boolean keepAlive);
     }
 
@@ -157,8 +159,8 @@ final class EventStream {
         stop();
     }
 
-    /// Stops the stream because the browser has disconnected or the gateway is closing. Closing the feed wakes its
-    /// reader but may block on a lock, so it runs outside the event loop.
+    /// Stops the stream because the browser has disconnected or the gateway is closing. Closing the feed wakes the
+    /// thread that reads it. That call may block on a lock, so it runs outside the event loop.
     void stop() {
         updateState(false, true);
         Thread.ofVirtual().name("close-feed").start(feed::close);

@@ -42,9 +42,11 @@ import org.slf4j.LoggerFactory;
 
 /// The HTTP server for the portal, the API and all session traffic.
 ///
-/// Call `open` and then `accept` to start serving. `close` stops accepting connections, lets requests finish until the
-/// deadline, and closes the remaining connections. For a hot restart, first call `startHandoff`, which returns a
-/// `GatewayHandoff` that hands the connections over to the new process.
+/// To start serving, call `open` and then `accept`. To stop, call `close`, which gives the requests in progress time to
+/// finish.
+///
+/// For a hot restart, call `startHandoff` before `close`. The resulting `GatewayHandoff` passes the connections to the
+/// new Carrel process.
 public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Gateway.class);
 
@@ -62,9 +64,9 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         this.workers = workers;
     }
 
-    /// Preloads the native library and the buffer pool, so that `listen` is faster. This call is optional and may
-    /// be made on any thread. It must happen before root privileges are dropped, because other users may be unable
-    /// to read the files.
+    /// Preloads Netty's native library and buffer pool, so that `listen` is faster. The call is optional and may
+    /// run on any thread. It must come before Carrel drops its root privileges, because other system users may be
+    /// unable to read the library's files.
     public static void preload() {
         log.debug("gateway prepared transport={} buffers={}", Transport.best(true), ByteBufAllocator.DEFAULT);
     }
@@ -89,8 +91,8 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
 
     /// Opens the listening sockets. Clients wait in the backlog until `accept` is called.
     /// @param trust the credentials for connecting to other nodes; empty if there is no cluster
-    /// @param listening existing sockets, which are reused if they match a configured address and closed otherwise;
-    ///     the gateway takes ownership even if this method fails
+    /// @param listening sockets that are already open. The gateway reuses those that match a configured address and
+    ///     closes the rest. It takes ownership of all of them, even if this method fails
     public static Gateway open(
             GatewaySettings settings,
             List<ListeningSocket> listening,
@@ -164,8 +166,8 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         listeners.add(bound.channel());
     }
 
-    /// Opens the local socket. A failure is only logged, because the portal still works and commands can use a
-    /// token instead.
+    /// Opens the Unix socket for `carrel` commands on this node. A failure is only logged, because the portal still
+    /// works and the commands can use a token instead.
     private Optional<LocalListener> openLocal(Path path) {
         try {
             return Optional.of(LocalListener.open(path, group, channel -> workers.get(channel.eventLoop())));
@@ -191,17 +193,17 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         channel.pipeline().addLast(new ClientConnection(worker, channel, from.getAddress(), null));
     }
 
-    /// Lets other nodes connect to the peer server through this listener.
+    /// Lets other nodes reach this node's peer server through the gateway's public port.
     public void attach(PeerWebSocketEndpoint endpoint) {
         parts.peerEndpoint = Optional.of(endpoint);
     }
 
-    /// Lets clients connect to fronts through this listener.
+    /// Lets clients reach TCP fronts through the gateway's public port.
     public void attach(FrontTunnels tunnels) {
         parts.tunnels = tunnels;
     }
 
-    /// Sets the rule for path mode. Must be called before `accept`.
+    /// Sets the rule that decides which apps a user may open in path mode. Must be called before `accept`.
     public void setPathModeRule(PathModeRule rule) {
         parts.pathMode = rule;
     }
@@ -226,14 +228,15 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         return duplicates;
     }
 
-    /// Takes over a connection from the previous process. May be called from any thread.
+    /// Takes over a connection from the old Carrel process during a hot restart. May be called from any thread.
     public void adopt(HandedConnection handedConnection) {
         GatewayWorker worker = workers.get(group.next());
         if (worker == null || worker.loop.transport != Transport.EPOLL) handedConnection.drop();
         else new ReceivedConnections(worker).adopt(handedConnection);
     }
 
-    /// Stops accepting connections and starting requests. New clients wait for the gateway of the new process.
+    /// Begins a hot restart. From now on, this gateway accepts no connections and starts no requests. New clients
+    /// wait for the gateway of the new Carrel process.
     /// @throws IOException if a hot restart is not possible, in which case nothing has changed
     public GatewayHandoff startHandoff() throws IOException {
         GatewayHandoff handoff = new GatewayHandoff(this, duplicateListeners());
@@ -293,8 +296,8 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         parts.drain();
         for (Channel listener : listeners) listener.close().awaitUninterruptibly();
         local.ifPresent(LocalListener::close);
-        // Drain clients before closing peer connections, so that a client whose session is reached through this
-        // listener is told why it is disconnected.
+        // A client's traffic may pass through one of the peer connections that are closed below. Drain the clients
+        // first, so that they learn why they are disconnected.
         onLoops(worker -> worker.clients.forEach(ClientConnections.Member::drain));
         // Peer connections and tunnels never end by themselves. Other nodes will reconnect.
         parts.peerEndpoint.ifPresent(PeerWebSocketEndpoint::close);

@@ -7,8 +7,8 @@ import java.net.InetAddress;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.RawRequest;
 
-/// An HTTP/1.1 connection or an HTTP/2 stream, as seen by the code that handles its requests. That code reads and
-/// writes HTTP/1.1 in both cases. Only the client's event loop may call these methods.
+/// A common interface for an HTTP/1.1 connection and an HTTP/2 stream. Request handlers read and write HTTP/1.1 syntax
+/// in both cases. Only the client's event loop may call these methods.
 interface GatewayClient {
     EventLoopContext loop();
 
@@ -64,8 +64,9 @@ interface GatewayClient {
     /// Flushes after the current batch of I/O events. See `DeferredFlushes`.
     void flushLate();
 
-    /// Transfers unread bytes directly from another socket, after all earlier writes. See `SplicePipe`.
-    /// @return the number of bytes transferred, which is 0 if they need framing or encryption
+    /// Moves unread bytes directly from the socket `from` to the client; see `SplicePipe`. The bytes follow all
+    /// earlier writes.
+    /// @return the number of bytes moved, which is 0 if the client's connection needs framing or encryption
     default long splice(Channel from, long maxBytes) {
         return 0;
     }
@@ -80,6 +81,6 @@ interface GatewayClient {
     /// Fails the request, with an error status if the response has not started yet.
     void fail(int status, String reason);
 
-    /// Aborts a response in a way that shows the client that it is incomplete.
+    /// Aborts the response in a way that lets the client detect that the response is incomplete.
     void abort();
 }

@@ -40,10 +40,10 @@ final class GatewayContext {
     /// The endpoint through which other nodes connect over the public listener.
     volatile Optional<PeerWebSocketEndpoint> peerEndpoint = Optional.empty();
     volatile PathModeRule pathMode = PathModeRule.ALL;
-    /// Connects WebSocket clients of the public listener to fronts.
+    /// Connects WebSocket clients on the gateway's public port to TCP fronts.
     volatile FrontTunnels tunnels = FrontTunnels.NONE;
 
-    /// The connections that were transferred to fronts.
+    /// The client connections that were transferred to TCP fronts.
     final ChannelGroup tunnelled = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     private volatile boolean draining;
@@ -106,8 +106,8 @@ final class GatewayContext {
         draining = true;
     }
 
-    /// Returns whether a hot restart is in progress. Current requests then finish, no new requests start, and
-    /// connections are handed over.
+    /// Returns whether a hot restart is in progress. During a hot restart, the gateway finishes its current
+    /// requests, starts no new ones, and hands its connections to the new Carrel process.
     boolean isHandingOff() {
         return handingOff;
     }

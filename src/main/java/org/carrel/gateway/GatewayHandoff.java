@@ -58,8 +58,8 @@ public final class GatewayHandoff {
         return listeners;
     }
 
-    /// Sweeps at least once, and continues until the responses of Carrel's own pages are complete. Responses that
-    /// exceed the timeout are aborted.
+    /// Calls `sweep` at least once, and repeats it until Carrel's own pages have finished their responses. After
+    /// the timeout, any unfinished page responses are aborted.
     public void awaitPages(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         sweep();
@@ -72,7 +72,7 @@ public final class GatewayHandoff {
         sweep();
     }
 
-    /// Tries once to hand over each connection.
+    /// Tries once to hand each client connection over to the new Carrel process.
     public void sweep() {
         synchronized (this) {
             remaining.clear();
@@ -88,7 +88,7 @@ public final class GatewayHandoff {
         return taken;
     }
 
-    /// Returns the connections that remained after the last sweep, counted by user and session.
+    /// Returns how many connections the last `sweep` could not hand over, for each user and session.
     public synchronized List<Use> remaining() {
         return remaining.entrySet().stream()
                 .map(entry -> new Use(entry.getKey(), entry.getValue()))

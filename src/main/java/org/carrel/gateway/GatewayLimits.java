@@ -28,15 +28,17 @@ public record GatewayLimits(Sizes sizes, Counts counts, Timeouts timeouts) {
         }
     }
 
-    /// The limits on counts. Exceeding a concurrency limit results in status 503. The limits also apply to HTTP/2
-    /// streams, which usually wait instead (see `StreamGate` and `UpstreamQueue`).
+    /// The limits on the numbers of connections and requests. A request that exceeds a concurrency limit gets
+    /// status 503. HTTP/2 streams have the same limits, but usually wait instead of failing (see `StreamGate` and
+    /// `UpstreamQueue`).
     /// @param connections the maximum number of client connections
     /// @param connectionsPerAddress the maximum number of connections from one address
     /// @param requestsPerConnection the number of requests after which a connection is closed gracefully
     /// @param concurrentPages the maximum number of requests handled concurrently on virtual threads
     /// @param eventStreams the maximum number of Carrel's own open event streams
-    /// @param upstreamPerSession the maximum number of connections per session, user and event loop
-    /// @param idleUpstreamPerSession how many of those connections are kept for reuse
+    /// @param upstreamPerSession the maximum number of connections to a session, for each user and event loop
+    /// @param idleUpstreamPerSession how many idle connections to a session are kept for reuse, for each user and
+    ///     event loop
     public record Counts(
             int connections,
             int connectionsPerAddress,
@@ -61,20 +63,22 @@ public record GatewayLimits(Sizes sizes, Counts counts, Timeouts timeouts) {
         }
     }
 
-    /// The inactivity timeouts. A transfer that makes progress is never aborted. Timeouts are checked at intervals
-    /// of a quarter of the shortest timeout, clamped to between 20 ms and 1 s.
+    /// The inactivity timeouts. A transfer that makes progress is never aborted.
+    ///
+    /// The gateway checks the timeouts periodically. The interval is a quarter of the shortest timeout, but at
+    /// least 20 ms and at most 1 s.
     /// @param head the maximum time from the first to the last byte of a request head (status 408)
     /// @param body the maximum pause in a request body (status 408)
     /// @param keepAlive the maximum idle time between requests
     /// @param connect the timeout for connecting to a session
-    /// @param response the maximum pause in a session's response before an error page is shown; it must allow for
-    ///     long polls
-    /// @param upstreamIdle how long an idle connection to a session is kept; it must be below the keep-alive
-    ///     timeout of any app
-    /// @param stall how long a client may read none of its pending data
-    /// @param ping the idle time after which a WebSocket client is pinged; it is disconnected after two more such
-    ///     intervals
-    /// @param recheck how often all connections are authorized again if no change is known
+    /// @param response the maximum pause in a session's response before an error page is shown. The value must
+    ///     allow for long polls
+    /// @param upstreamIdle how long an idle connection to a session is kept. The value must be below every app's
+    ///     keep-alive timeout
+    /// @param stall how long a client may go without reading any of the data that is waiting for it
+    /// @param ping the idle time after which the gateway pings a WebSocket client. If the client stays silent for
+    ///     two more such intervals, the gateway disconnects it
+    /// @param recheck how often all connections are authorized again, even if no user or session has changed
     public record Timeouts(
             Duration head,
             Duration body,

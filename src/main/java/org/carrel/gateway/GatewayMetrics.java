@@ -22,7 +22,7 @@ public interface GatewayMetrics {
         public void countRefusal(Refusal reason) {}
     };
 
-    /// The reason for rejecting a request before it reached a page or a workload.
+    /// The reason why the gateway rejected a request before passing it to a portal page or a session.
     enum Refusal {
         /// The request was not valid HTTP.
         MALFORMED,

@@ -7,8 +7,8 @@ import org.carrel.gateway.http2.ResponseHeaderEncoder;
 /// The gateway's state for one event loop: its client connections, leases, router and proxy. Only that event loop may
 /// access an instance.
 final class GatewayWorker {
-    /// The interval between checks for sign-outs. It is short enough that a user's open pages are disconnected
-    /// within a second, including the browser's reaction time.
+    /// The interval between checks for sign-outs. With this interval, a user's open pages are disconnected within
+    /// one second of a sign-out. That second includes the time that the browser needs to react.
     private static final long SIGN_OUT_CHECK_MILLIS = 250;
 
     final EventLoopContext loop;
@@ -61,9 +61,11 @@ final class GatewayWorker {
         leases.tick(now, recheck);
     }
 
-    /// Returns whether the open connections must be authorized again. This is the case after users or sessions have
-    /// changed, and periodically to detect expiry. The versions are read before the checks run, so that no change
-    /// is missed.
+    /// Returns whether the open connections must be authorized again. A new check is due after users or sessions
+    /// have changed. It is also due periodically, because credentials expire.
+    ///
+    /// This method records the version counters of users and sessions before the check runs. A change during the
+    /// check therefore triggers another check.
     private boolean isRecheckDue(long now) {
         checkedIdentities = parts.identities.version();
         long known = checkedIdentities + parts.views.current().version();

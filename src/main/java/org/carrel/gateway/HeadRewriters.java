@@ -12,14 +12,15 @@ import org.carrel.gateway.http1.ResponseRewrite;
 import org.carrel.gateway.http1.UrlMapping;
 import org.carrel.session.access.Admission.Verdict.Open;
 
-/// The rewriters for the request and response heads between one client and one session. They are cached with the lease,
-/// because the next request almost always needs the same ones.
+/// The rewriters for the request and response heads between one client and one session. [HeldLease] caches them,
+/// because the client's next request almost always needs the same rewriters.
 record HeadRewriters(RequestContext context, RequestRewrite request, ResponseRewrite response) {
 
-    /// The properties of a request that, together with its lease, determine how it is rewritten.
+    /// The properties of a request that affect how its headers are rewritten. All other inputs come from the
+    /// [HeldLease].
     /// @param dropsAuthorization whether the request's credential was meant for Carrel and must not be forwarded
     /// @param droppedHeaders the identity headers of reverse proxies, which must not be forwarded
-    /// @param sandboxed whether the app's pages must be isolated from the origin that serves them
+    /// @param sandboxed whether the app's pages must be isolated from the web origin that serves them
     record RequestContext(
             Destination.InSession place,
             String scheme,

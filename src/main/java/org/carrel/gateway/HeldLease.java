@@ -11,8 +11,8 @@ import org.carrel.session.access.Admission.Verdict.Open;
 import org.carrel.session.access.SocketOwner;
 import org.jspecify.annotations.Nullable;
 
-/// The permission to forward one user's traffic to one session, together with the pool of connections opened under it.
-/// The connections are not shared with other leases. Each instance belongs to one event loop.
+/// A lease and its connection pool. A lease is the permission to forward one user's traffic to one session. The pooled
+/// connections lead to that session and are not shared with other leases. Each instance belongs to one event loop.
 final class HeldLease implements UpstreamConnection.Owner {
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -28,7 +28,8 @@ final class HeldLease implements UpstreamConnection.Owner {
     private int pendingConnects;
     private int uses;
     private long lastUse;
-    /// The `System.nanoTime` after which the values injected into requests are too old for new requests.
+    /// The `System.nanoTime` at which the values that this lease injects into requests expire. Later requests need
+    /// a new lease.
     private final OptionalLong staleAt;
     private boolean ended;
     private @Nullable HeadRewriters rewriting;
@@ -57,8 +58,8 @@ final class HeldLease implements UpstreamConnection.Owner {
         return staleAt.isPresent() && System.nanoTime() - staleAt.getAsLong() >= 0;
     }
 
-    /// Returns whether the user's credential is still valid. Signing out, or losing the token or the account,
-    /// invalidates it.
+    /// Returns whether the user's credential is still valid. A credential becomes invalid when the user signs out,
+    /// the token is revoked, or the user loses the account.
     boolean isStillAuthenticated() {
         return key.by().credentialStatus().isValid();
     }
@@ -95,13 +96,13 @@ final class HeldLease implements UpstreamConnection.Owner {
         pendingConnects--;
     }
 
-    /// Returns whether at least one connection is established, which shows that the workload is running even if it
-    /// refuses new connections.
+    /// Returns whether at least one connection to the session is established. If so, the session's process is
+    /// running, even if it refuses new connections.
     boolean isConnected() {
         return connections > pendingConnects;
     }
 
-    /// Closes an idle connection if the pool is full, for a request that needs a new connection.
+    /// If the connection pool is full, closes an idle connection to make room for a new one.
     void evictIdleIfFull() {
         if (!hasCapacity() && !idle.isEmpty()) idle.pollFirst().close();
     }

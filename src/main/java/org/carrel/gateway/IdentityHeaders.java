@@ -11,8 +11,8 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.gateway.http1.UrlMapping;
 
-/// Builds the headers that give a workload the user's identity and the original address of the request. These headers
-/// are always generated, never copied from the request.
+/// Builds the headers that tell a session's app who the user is and where the request came from. These headers are
+/// always generated, never copied from the request.
 final class IdentityHeaders {
     private IdentityHeaders() {}
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.carrel.session.access.Admission.Verdict.Open;
 import org.carrel.session.access.SocketOwner;
 
-/// The leases that one event loop holds.
+/// The leases that one event loop holds. Each lease permits forwarding one user's traffic to one session.
 final class Leases {
     private final EventLoopContext loop;
     private final Map<LeaseKey, HeldLease> held = new HashMap<>();
@@ -53,8 +53,8 @@ final class Leases {
         });
     }
 
-    /// Returns whether a lease in use was revoked since the last call. Another node can revoke a lease without
-    /// changing the view.
+    /// Returns whether a lease that is in use was revoked since the last call. Watching the cluster's [View] is not
+    /// enough to detect this, because another node can revoke a lease without changing the view.
     boolean takeRevoked() {
         boolean any = revoked;
         revoked = false;

@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves the REST API on the node's local Unix socket, without a token, to root and to the user that Carrel runs as.
-/// Callers are identified by `SO_PEERCRED`. These two users gain nothing new, because they can already access Carrel's
-/// files.
+/// Serves the REST API on the node's local Unix socket. Pages and sessions are not served, because the caller is not an
+/// app user.
 ///
-/// All other users are rejected, even if the socket's permissions let them connect. Only the REST API is served,
-/// because the caller is not an app user.
+/// The listener identifies callers by `SO_PEERCRED`. It accepts only root and Carrel's own system user, even if the
+/// socket's permissions let others connect. These two users need no token, because they can already access Carrel's
+/// files.
 final class LocalListener implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LocalListener.class);
     private static final int BACKLOG = 16;

@@ -15,17 +15,21 @@ import org.carrel.gateway.http2.ServerStream;
 import org.carrel.gateway.tls.ListenerTls;
 
 /// An HTTP/2 client connection, on which each request is a `ClientStream`. Requests may be for different hosts, because
-/// browsers use one connection for all names in a certificate.
+/// browsers use one connection for all host names in a certificate.
 ///
-/// GOAWAY is sent when the connection is idle or reaches its request limit, and when the gateway drains or restarts.
-/// Open streams then continue, and the browser uses another connection for new requests.
+/// The gateway sends GOAWAY in these cases:
+/// * The connection is idle.
+/// * The connection reaches its request limit.
+/// * The gateway shuts down or restarts.
+///
+/// Open streams then continue, and the browser opens a new connection for further requests.
 final class MultiplexedConnection extends ChannelDuplexHandler
         implements ServerConnection.Owner, ClientConnections.Member {
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(2);
     /// How long to wait for the client to acknowledge the shutdown.
     private static final long SHUTDOWN_ACK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /// Reading pauses when this many bytes are waiting to be sent. The limit is needed because flow control covers
-    /// only DATA frames.
+    /// The gateway stops reading from the client when this many bytes are waiting to be sent. HTTP/2 flow control
+    /// alone does not limit the output, because it covers only DATA frames.
     private static final int MAX_UNSENT_BYTES = 512 * 1024;
 
     private final ClientIdentity identity;
@@ -136,8 +140,8 @@ final class MultiplexedConnection extends ChannelDuplexHandler
         if (!lingering && http2.isOver()) linger();
     }
 
-    /// Shuts down the output but keeps reading. Clients keep sending window updates, and closing with unread data
-    /// would discard responses in transit.
+    /// Shuts down the socket's output but keeps reading. The client may still send window updates. If the socket
+    /// were closed with that data unread, responses in transit would be discarded.
     private void linger() {
         lingering = true;
         lastRead = loop.exactNow();
@@ -169,8 +173,8 @@ final class MultiplexedConnection extends ChannelDuplexHandler
         }
     }
 
-    /// Starts or continues a graceful shutdown. This must be called repeatedly, so that a client that does not
-    /// acknowledge the shutdown times out.
+    /// Starts or continues a graceful shutdown of the connection. Call this method repeatedly. The later calls
+    /// check whether the client has failed to acknowledge the shutdown in time.
     private void announceEnd() {
         if (!http2.isEnding()) {
             endingSince = System.nanoTime();
@@ -189,7 +193,8 @@ final class MultiplexedConnection extends ChannelDuplexHandler
         forEachStream(ClientStream::drain);
     }
 
-    /// Shuts the connection down gracefully, because a TLS connection cannot be handed over.
+    /// Shuts the connection down gracefully during a hot restart, because the new Carrel process cannot take over a
+    /// TLS connection.
     @Override
     public void handOver(GatewayHandoff to) {
         // Keep a recently opened connection, because the client is about to use it.

@@ -5,8 +5,11 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.gateway.http1.KnownField;
 import org.carrel.gateway.http1.RawRequest;
 
-/// Protects sessions against cross-site request forgery. Browsers attach cookies to requests from any page. Workloads
-/// do not check the origin, or stop checking it when Carrel injects their token.
+/// Protects sessions against cross-site request forgery, which is possible because browsers attach cookies to requests
+/// from any page.
+///
+/// The gateway cannot leave this protection to the apps. Some apps never check the `Origin` header. Others skip the
+/// check when a request carries the app's token, which Carrel adds.
 final class OriginRules {
     private OriginRules() {}
 
@@ -37,9 +40,9 @@ final class OriginRules {
         return request.isMethod("GET") || request.isMethod("HEAD") || request.isMethod("OPTIONS");
     }
 
-    /// Detects a same-origin request with `Origin: null`, which forms send under `Referrer-Policy: no-referrer`.
-    /// The check is safe because pages cannot set `Sec-Fetch-Site`. Source: Fetch standard, "append a request
-    /// Origin header".
+    /// Detects a same-origin request that has `Origin: null`. Forms send that value under `Referrer-Policy:
+    /// no-referrer`. This method relies on `Sec-Fetch-Site` instead, which pages cannot forge. Source: Fetch
+    /// standard, "append a request Origin header".
     private static boolean isSameOriginWithNullOrigin(RawRequest request) {
         return request.fields()
                         .singleValue(KnownField.ORIGIN)
@@ -51,8 +54,8 @@ final class OriginRules {
                         .isPresent();
     }
 
-    /// Returns whether `Sec-Fetch-Site` reports another origin. Returns false if the header is missing, as it is in
-    /// older browsers.
+    /// Returns whether `Sec-Fetch-Site` says that the request came from another web origin. Returns false if the
+    /// header is missing, as it is in older browsers.
     private static boolean isCrossOrigin(RawRequest request) {
         if (request.fields().occurrences(KnownField.SEC_FETCH_SITE) == 0) return false;
         Optional<String> site = request.fields().singleValue(KnownField.SEC_FETCH_SITE);

@@ -12,8 +12,8 @@ import org.carrel.session.access.SocketOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A request that is waiting for the access check of its session. The request body is not read until the check
-/// completes.
+/// A request that waits while the gateway checks the user's access to the target session. The request body is not read
+/// until the check completes.
 final class PendingAdmission implements Exchange {
     private static final Logger log = LoggerFactory.getLogger(PendingAdmission.class);
 
@@ -76,8 +76,8 @@ final class PendingAdmission implements Exchange {
             client.fail(500, "internal server error; for details, search the server log for request " + to.id());
     }
 
-    /// Looks up the expected socket owner and then continues. The lookup accesses files, so it must not run on an
-    /// event loop.
+    /// Looks up the system user who must own the session's socket, and then resumes the request. The lookup
+    /// accesses files, so it must not run on an event loop.
     private void onAuthorized(Verdict.Open open) {
         try {
             Optional<SocketOwner> owner = open.carrier() instanceof SessionRoute.Local(Endpoint endpoint)

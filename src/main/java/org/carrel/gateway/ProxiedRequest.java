@@ -7,14 +7,13 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Destination;
 import org.carrel.gateway.http1.RawRequest;
 
-/// The properties of a request that are needed while it is proxied. They are copied because the next request overwrites
-/// the parsed head.
+/// The properties of a request that the gateway needs while proxying it. They are copied from the parsed request head,
+/// because the event loop reuses that object for its next request.
 /// @param upgrade the requested upgrade protocol, or `""`
 /// @param query the query string of an upgrade request, otherwise `""`
-/// @param head whether the method is `HEAD`, so that the response has no body
+/// @param head whether the method is `HEAD`, in which case the response has no body
 /// @param document whether this is a browser navigation, whose response is a page
 /// @param repeatable whether the request is idempotent and can be sent again in full
-/// @param hasBody whether the request has a body
 /// @param userActivity whether the request counts as user activity rather than background polling
 /// @param prefix the part of the path that belongs to Carrel rather than the app
 record ProxiedRequest(
@@ -61,8 +60,9 @@ record ProxiedRequest(
         return ("<script defer src=\"" + prefix + "/.carrel/bar.js\"></script>").getBytes(US_ASCII);
     }
 
-    /// Returns whether this is an upgrade request. If an upgrade is refused, both connections are closed, so that
-    /// the two ends cannot disagree about the protocol.
+    /// Returns whether the request asks for a protocol upgrade. If the app refuses the upgrade, the gateway closes
+    /// its connections to both the client and the app. Otherwise, the two could disagree about which protocol is in
+    /// use.
     boolean isUpgrade() {
         return !upgrade.isEmpty();
     }

@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Forwards one request to a session's workload, and forwards the response to the client. Both directions are streamed
+/// Forwards one request to a session's process, and forwards the response to the client. Both directions are streamed
 /// with back-pressure.
 ///
-/// A repeatable request may use a pooled connection, and is retried on a new connection if the pooled one has closed.
-/// It may also be retried on another replica of a service, or after the session's node has restarted. Other requests
-/// always get a new connection, because it is impossible to know whether a lost request took effect.
+/// A request that is safe to repeat may use a pooled connection. Such a request can be retried:
+/// * on a new connection, if the pooled connection has closed
+/// * on another replica, if the session belongs to a service
+/// * on the same session, if Carrel has restarted on the session's node
+///
+/// Every other request gets a new connection. A pooled connection might close during the request, and the gateway could
+/// not tell whether the request took effect.
 final class ProxyExchange
         implements Exchange, UpstreamQueue.Waiter, UpstreamDialer.Caller, UpstreamConnection.ResponseListener {
     private static final Logger log = LoggerFactory.getLogger(ProxyExchange.class);
@@ -45,7 +49,8 @@ final class ProxyExchange
         NONE,
         /// The request was not sent or is idempotent, so another replica of the service may be tried.
         ANOTHER_REPLICA,
-        /// The same session may also be tried again, because its node may be only briefly unavailable.
+        /// The request may be retried on the same session or on another replica. The session's node may be only
+        /// briefly unavailable.
         SAME_SESSION
     }
 
@@ -169,7 +174,8 @@ final class ProxyExchange
 
     @Override
     public void notConnected(ProxyFailure reason, @Nullable Throwable cause) {
-        // Retry whenever a peer did not respond. The repeated access check decides whether to wait for that node.
+        // If the session's node did not respond, always retry. The retry repeats the access check, which decides
+        // whether to wait for that node.
         boolean unanswered = held.open.carrier() instanceof SessionRoute.Remote
                 && cause != null
                 && !(cause instanceof StreamRefusedException);
@@ -299,7 +305,7 @@ final class ProxyExchange
         if (finished) return;
         if (responseStarted) {
             stop();
-            log.info("response interrupted session={} request={} why=\"{}\"", held.key.session(), to.id(), detail);
+            log.info("response interrupted session={} request={} reason=\"{}\"", held.key.session(), to.id(), detail);
             client.abort();
             return;
         }
@@ -313,8 +319,8 @@ final class ProxyExchange
         reportFailure(reason, null, retryOption());
     }
 
-    /// Returns how the request may be retried. A connection to a remote session also closes when Carrel restarts on
-    /// that node.
+    /// Returns how the request may be retried after its connection to the session has closed. A session on another
+    /// node may still be running, because a restart of Carrel on that node also closes the connection.
     private RetryOption retryOption() {
         if (!asked.repeatable()) return RetryOption.NONE;
         return held.open.carrier() instanceof SessionRoute.Remote
@@ -345,13 +351,13 @@ final class ProxyExchange
         }
         if (reason instanceof ProxyFailure.ConnectionClosed(var detail))
             log.info(
-                    "session closed the connection unexpectedly session={} request={} why=\"{}\"",
+                    "session closed the connection unexpectedly session={} request={} reason=\"{}\"",
                     held.key.session(),
                     to.id(),
                     detail);
         if (reason instanceof ProxyFailure.InvalidResponse(var detail))
             log.info(
-                    "session sent an invalid response session={} request={} why=\"{}\"",
+                    "session sent an invalid response session={} request={} reason=\"{}\"",
                     held.key.session(),
                     to.id(),
                     detail);

@@ -7,8 +7,8 @@ import org.carrel.gateway.restart.HandoverMessage.Talk;
 import org.carrel.gateway.tls.ListenerTls;
 import org.jspecify.annotations.Nullable;
 
-/// Relays bytes in both directions after an upgrade to a protocol other than WebSocket. Half-closing is supported, so
-/// an end that has finished sending can keep reading.
+/// Relays bytes between a client and a session after an upgrade to a protocol other than WebSocket. The relay supports
+/// half-closing: either side can finish sending and still keep reading.
 final class RawRelay extends ByteRelay {
     private long lastActivityNanos;
     private boolean clientFinished;

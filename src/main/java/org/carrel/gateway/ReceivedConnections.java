@@ -21,8 +21,8 @@ import org.carrel.session.access.SocketOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes over connections from the previous process during a hot restart, and registers them on one event loop.
-/// Connections to sessions are authorized again.
+/// Takes over connections from the old Carrel process during a hot restart, and registers them on one event loop. If a
+/// connection leads to a session, the user's access is checked again.
 final class ReceivedConnections {
     private static final Logger log = LoggerFactory.getLogger(ReceivedConnections.class);
 

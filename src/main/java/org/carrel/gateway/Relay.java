@@ -19,7 +19,7 @@ interface Relay {
 
     void upstreamWritable();
 
-    /// Called when the client has finished sending. The other direction may continue.
+    /// Called when the client has finished sending. The app may still send data to the client.
     void clientFinished();
 
     void upstreamFinished();
@@ -39,6 +39,7 @@ interface Relay {
     /// Returns the session and user whose traffic is relayed.
     LeaseKey leaseKey();
 
-    /// Hands both connections over to the new process, if no data is buffered between them.
+    /// During a hot restart, hands the client and upstream connections over to the new process. The relay does so
+    /// only if it has no buffered data.
     void handOver(GatewayHandoff to);
 }

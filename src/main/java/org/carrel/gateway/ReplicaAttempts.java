@@ -9,8 +9,11 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
 
-/// Tracks the service replicas that were tried for one request. The request is retried on up to two other replicas,
-/// either if it could not be sent, or if it is idempotent and the replica disconnected.
+/// Tracks the service replicas that were tried for one request. The gateway retries the request on up to two other
+/// replicas in these cases:
+///
+/// - The request could not be sent.
+/// - The request is idempotent, and the replica disconnected.
 final class ReplicaAttempts {
     private static final int MAX_ATTEMPTS = 3;
 
@@ -40,8 +43,8 @@ final class ReplicaAttempts {
         return identity;
     }
 
-    /// Converts a failure into the error to show. Errors about a session do not apply, because the user of a
-    /// service has no session.
+    /// Converts a replica's failure into the error that the user sees. The user of a service has no session, so
+    /// errors that refer to a session are replaced.
     ProxyFailure toServiceError(ProxyFailure reason) {
         return switch (reason) {
             case Verdict.Absent absent ->

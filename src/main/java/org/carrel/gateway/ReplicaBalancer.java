@@ -15,8 +15,8 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner.Role;
 
-/// Selects the ready replicas of each service in round-robin order, based on the latest view. Replicas on unreachable
-/// nodes are tried last. Each instance belongs to one event loop.
+/// Selects the ready replicas of each service in round-robin order. Replicas on unreachable nodes are tried last. Each
+/// event loop has its own balancer.
 final class ReplicaBalancer {
     private record Replica(SessionId id, boolean unreachable) {}
 

@@ -10,8 +10,10 @@ import org.carrel.gateway.http1.HeadEndFinder;
 import org.carrel.gateway.http1.RawRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Splits a client's input into request heads and bodies. It buffers at most one size-limited head plus the rest of the
-/// same read, because reading pauses while unprocessed data remains.
+/// Splits a client's input into request heads and bodies.
+///
+/// Reading from the client pauses while unprocessed data remains. The buffer therefore holds at most one head of
+/// limited size, plus the bytes that arrived together with the end of that head.
 final class RequestReader {
     private static final byte[] NOTHING = new byte[0];
 
@@ -36,14 +38,14 @@ final class RequestReader {
         return pending != null && pending.isReadable();
     }
 
-    /// Returns whether the reader holds no buffer. A fully consumed buffer counts until `releaseIfConsumed`
-    /// releases it.
+    /// Returns whether the reader holds no buffer. The reader keeps even a fully consumed buffer until
+    /// `releaseIfConsumed` is called.
     boolean isEmpty() {
         return pending == null;
     }
 
-    /// Consumes a request head if it is complete. Call this only if there are buffered bytes.
-    /// @return whether a head was consumed, in which case it can be passed through `parse`
+    /// Consumes the next request head if the head is complete. Call this method only if there are buffered bytes.
+    /// @return true if a head was consumed and `parse` can be called
     boolean takeHead() throws BadMessageException {
         ByteBuf in = waiting();
         byte first = in.getByte(in.readerIndex());
@@ -62,8 +64,8 @@ final class RequestReader {
         into.parse(head, headLength);
     }
 
-    /// Starts reading the request's body. Any buffered chunk framing is validated first, before the request is
-    /// forwarded.
+    /// Starts reading the request's body. If the body is chunked, validates the chunks received so far, before the
+    /// request is forwarded.
     void startBody(RawRequest request) throws BadMessageException {
         body = BodyFraming.of(request);
         if (request.isChunked()) BodyFraming.chunked().take(waiting(), ChunkTracker.Sink.NONE);

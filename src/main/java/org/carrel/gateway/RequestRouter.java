@@ -110,9 +110,9 @@ final class RequestRouter {
                 && client.head(request).header("Accept").orElse("").contains("text/html");
     }
 
-    /// Rejects requests for service worker scripts on the portal's host. The portal has no service worker. A worker
-    /// of a session or service on that host could act outside its own path, and would outlive the session or
-    /// service.
+    /// Rejects requests for service worker scripts on the portal's host. The portal itself has no service worker.
+    /// If an app registered a worker on that host, the worker could act outside the app's path and would outlive
+    /// the app.
     private static void refuseServiceWorker(RawRequest request) throws BadMessageException {
         if (request.fields().occurrences(KnownField.SERVICE_WORKER) > 0)
             throw new BadMessageException(403, "service workers are not allowed on this host");
@@ -149,9 +149,10 @@ final class RequestRouter {
         return proxy(client, request, place, known, Optional.empty(), false);
     }
 
-    /// Returns whether the session may be served to this user from the portal's origin. The check is separate from
-    /// the app's audience, because path mode also applies to clients that connect by IP address, and because a
-    /// session's owner can admit other users.
+    /// Returns whether the session may be served to this user from the portal's web origin (path mode).
+    ///
+    /// Restricting who can start the app does not replace this check, for two reasons. Path mode also applies to
+    /// any client that connects by IP address. A session's owner can also share the session with other users.
     private boolean mayShareOrigin(SessionId id, Known known) {
         Session session = parts.views.current().sessions().get(id);
         return session == null
@@ -162,8 +163,8 @@ final class RequestRouter {
             throws BadMessageException {
         if (!service.ownOrigin()) refuseServiceWorker(request);
         Identity identity = client.identifyOrReject(request, service.origin());
-        // A service on the portal's host uses the portal's authentication, which accepts tokens of any scope, so the
-        // scope is checked here.
+        // A service on the portal's host uses the portal's authentication. That authentication accepts tokens of any
+        // scope, so check the scope here.
         if (identity instanceof Known(var who, var _, var _) && !AccessPolicy.opensSessions(who))
             identity = Identity.Refused.WITHOUT_USE;
         ReplicaAttempts attempts = new ReplicaAttempts(loop, balancer, service, identity);
@@ -188,7 +189,7 @@ final class RequestRouter {
         if (violation.isPresent()) {
             parts.metrics.countRefusal(Refusal.ORIGIN);
             log.info(
-                    "request refused status=403 why=\"{}\" session={} user={} request={} from={}",
+                    "request refused status=403 reason=\"{}\" session={} user={} request={} from={}",
                     violation.get(),
                     place.id(),
                     known.principal().user(),

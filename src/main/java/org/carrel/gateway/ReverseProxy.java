@@ -9,8 +9,9 @@ import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.ReceivedHead;
 import org.carrel.session.access.Admission.ProxyFailure;
 
-/// Forwards requests to sessions. It reuses or acquires a lease, and then starts a proxy exchange. If either step
-/// fails, it tries another replica of a service or shows an error page. Each event loop has its own instance.
+/// Forwards requests to sessions. For each request, the proxy obtains a lease, which authorizes the forwarding, and
+/// then starts a `ProxyExchange`. If either step fails, the proxy retries the request or shows an error page. Each
+/// event loop has its own proxy.
 final class ReverseProxy implements PendingAdmission.Caller {
     private final Leases leases;
 
@@ -48,8 +49,8 @@ final class ReverseProxy implements PendingAdmission.Caller {
                 && target.destination().stripPrefix(request.path()).equals(path);
     }
 
-    /// Redirects to the path under `/s/<id>`. An app that was started with that base path also uses it on the
-    /// session's own origin.
+    /// Redirects `/path` to `/s/<id>/path`. An app that was started with the base path `/s/<id>` expects this
+    /// prefix even when the session has its own host name.
     private static Answer.Whole redirectToPrefix(Destination.InSession place, RawRequest request) {
         String query = request.query().isEmpty() ? "" : "?" + request.query();
         int status = request.isMethod("GET") || request.isMethod("HEAD") ? 302 : 307;

@@ -43,8 +43,8 @@ sealed interface RoutingDecision {
                             new LeaseKey(replica.id(), lease.by(), lease.kind()), asked.at(replica), id, replicas, 0));
         }
 
-        /// Returns a retry for the same session, which the session's node must authorize again. The result is
-        /// empty if no attempts remain.
+        /// Returns the decision to retry this request on the same session, or empty if no attempts remain. The
+        /// session's node must authorize the request again.
         Optional<Proxy> retry() {
             return tries + 1 < MAX_ATTEMPTS
                     ? Optional.of(new Proxy(lease, asked, id, replicas, tries + 1))

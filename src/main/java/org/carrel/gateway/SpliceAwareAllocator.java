@@ -5,7 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 
-/// Sizes the read buffers of one channel, so that little of a body is copied when `SplicePipe` can transfer it instead.
+/// Sizes the read buffers of one channel. A normal read copies data, whereas `SplicePipe` does not. The buffers
+/// therefore stay small whenever `SplicePipe` can transfer an HTTP body.
 final class SpliceAwareAllocator extends RecvByteBufAllocator.DelegatingHandle
         implements RecvByteBufAllocator, RecvByteBufAllocator.ExtendedHandle {
     enum Size {
@@ -42,8 +43,8 @@ final class SpliceAwareAllocator extends RecvByteBufAllocator.DelegatingHandle
         return allocator.ioBuffer(Math.min(size.maxBytes, guess()));
     }
 
-    /// Stops after a minimal read, because `SplicePipe` has then transferred all available data or this
-    /// connection's share.
+    /// Stops reading after a `PEEK` read. By then, `SplicePipe` has either transferred all available data or
+    /// reached its limit for one call.
     @Override
     public boolean continueReading(UncheckedBooleanSupplier maybeMore) {
         return size != Size.PEEK && ((ExtendedHandle) delegate()).continueReading(maybeMore);

@@ -16,18 +16,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Moves bytes between two sockets inside the kernel, through a pipe and without copying them. The pipe is empty
-/// between calls, so one instance serves all connections of an event loop.
+/// Moves bytes between two sockets through a kernel pipe, without copying them. The pipe is empty between calls, so one
+/// instance serves all connections of an event loop.
 ///
-/// If splicing fails, the data is left to the channels' normal reads and writes, which encounter and handle the same
-/// error or end of stream. Source: splice(2).
+/// This class does not report a failed splice or the end of a stream. The channel's next normal read or write
+/// encounters the same condition and handles it. Source: splice(2).
 final class SplicePipe implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SplicePipe.class);
     /// The maximum number of bytes moved in one call, so that other connections are not starved.
     private static final long MAX_BYTES_PER_CALL = 1024 * 1024;
 
-    /// The pipe's capacity. It holds a session's whole socket buffer, and is only slightly more than may be queued
-    /// for a slow client anyway.
+    /// The pipe's capacity, which is enough for a session's whole socket buffer. The gateway may already queue
+    /// almost this much data for a slow client.
     private static final int PIPE_BYTES = 256 * 1024;
 
     private static final int F_SETPIPE_SZ = 1031;
@@ -55,7 +55,7 @@ final class SplicePipe implements AutoCloseable {
         return moved;
     }
 
-    /// Returns whether the channel has no pending writes, which spliced bytes would overtake.
+    /// Returns whether the channel has no pending writes. Spliced bytes would overtake any pending write.
     private static boolean hasNoPendingWrites(Channel to) {
         var waiting = to.unsafe().outboundBuffer();
         return to.isActive() && waiting != null && waiting.totalPendingWriteBytes() == 0;
@@ -69,7 +69,8 @@ final class SplicePipe implements AutoCloseable {
         }
     }
 
-    /// Copies the bytes that did not fit into the socket from the pipe to the channel's write queue.
+    /// Copies the bytes that remain in the pipe to the channel's write queue. Bytes remain when the destination
+    /// socket is full.
     private void copy(Pipe through, Channel to, int bytes) {
         ByteBuf rest = null;
         try {

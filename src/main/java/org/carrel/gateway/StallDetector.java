@@ -2,7 +2,7 @@ package org.carrel.gateway;
 
 import io.netty.channel.Channel;
 
-/// Detects a client that has pending output but does not read any of it.
+/// Detects a client that has stopped reading while the gateway still has data to send.
 final class StallDetector {
     private long waitingBytes;
     private long since;

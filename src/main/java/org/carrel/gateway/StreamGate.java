@@ -4,14 +4,16 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Limits the active streams of one HTTP/2 connection, so that it uses no more resources than the equivalent HTTP/1.1
-/// connections.
+/// Limits the active streams of one HTTP/2 connection, so that a stream uses no more resources than an HTTP/1.1
+/// connection.
 ///
-/// - Each active stream after the first needs a permit. Permits are limited like connections, in total and per address.
-///   A stream without a permit waits if it has no body and the waiting heads stay below `MAX_WAITING_BYTES`. Otherwise
-///   it is refused, and the client may retry.
-/// - Pages and admissions need one of the gateway's limited threads. At most `MAX_THREADS` streams get a thread at a
-///   time, and the others wait. A slow stream counts toward this limit only until the next tick.
+/// Each active stream after the first needs a permit. Like connections, permits are limited in total and per client
+/// address. Only a request without a body can wait for a permit, and the waiting request heads must fit in
+/// `MAX_WAITING_BYTES`. A request that cannot wait is refused, and the client may retry.
+///
+/// To serve a page or to authorize access to a session, a stream also needs one of the gateway's limited threads. At
+/// most `MAX_THREADS` streams get a thread at a time, and the others wait. A slow stream counts toward this limit only
+/// until the next timer tick.
 final class StreamGate {
     private static final int MAX_THREADS = 16;
     private static final int MAX_WAITING_BYTES = 128 * 1024;
@@ -29,8 +31,8 @@ final class StreamGate {
     private final InetAddress peer;
     private final List<PendingStream> awaitingPermit = new ArrayList<>();
     private final List<PendingStream> awaitingThread = new ArrayList<>();
-    /// The number of permits held in addition to the connection's own. Unused permits are released at the next
-    /// tick.
+    /// The number of stream permits that this connection holds. The first active stream needs no permit. Unused
+    /// permits are released at the next timer tick.
     private int permits;
     private int activeStreams;
     private int waitingBytes;
@@ -115,8 +117,8 @@ final class StreamGate {
         permits -= free;
     }
 
-    /// Wakes the waiting streams in a later task, because the caller is still using the event loop's shared
-    /// buffers.
+    /// Wakes the waiting streams in a later task. They cannot run immediately, because the caller is still using
+    /// the event loop's shared buffers.
     private void wakeSoon() {
         if (waking || awaitingPermit.isEmpty() && awaitingThread.isEmpty()) return;
         waking = loop.run(this::wake);

@@ -12,13 +12,13 @@ interface SwitchingClient extends GatewayClient {
 
     void keepReading(boolean on);
 
-    /// Closes the connection after all output has been sent. Closing a socket that has unread input would discard
-    /// the response in transit.
-    /// @param clean whether no more input is expected; otherwise input is drained for 2 seconds
+    /// Closes the connection after all output has been sent.
+    /// @param clean true if no more input is expected. If false, input is first drained for 2 seconds, because
+    ///     closing a socket with unread input would discard the response in transit.
     void closeAfterFlush(boolean clean);
 
-    /// Transfers the connection to the peer server or a front. It still counts toward the gateway's connection
-    /// limit.
+    /// Transfers the connection to the peer server or to a TCP front. The connection still counts toward the
+    /// gateway's connection limit.
     /// @param initializer adds the handlers that receive further input
     /// @param head the upgrade response to send to the client
     void transferTo(Consumer<Channel> initializer, String head);

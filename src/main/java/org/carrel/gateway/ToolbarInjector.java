@@ -13,10 +13,10 @@ import org.carrel.gateway.http1.HtmlHeadFinder;
 import org.carrel.gateway.http1.RawResponse;
 import org.carrel.gateway.http1.ResponseRewrite;
 
-/// Inserts the toolbar's script tag into the HTML head of a proxied page. The response is buffered until the insertion
-/// point is found, for at most 16 KiB or 1 second. The rest is streamed.
+/// Inserts the toolbar's script tag into the HTML head of a proxied page. The injector buffers the response until it
+/// finds the insertion point, and then streams the rest. The search ends after 16 KiB or 1 second.
 ///
-/// If the response has a Content-Length, it is increased by the length of the tag. A chunked body is chunked again.
+/// The injector adds the tag's length to any `Content-Length` header, and re-encodes a chunked body.
 final class ToolbarInjector {
     private static final int MAX_BUFFERED_BYTES = 16 * 1024;
     private static final long MAX_BUFFER_NANOS = TimeUnit.SECONDS.toNanos(1);

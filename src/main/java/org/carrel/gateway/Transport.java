@@ -42,9 +42,11 @@ enum Transport {
     EPOLL,
     NIO;
 
-    /// Reading from the opposite connection pauses above the high mark and resumes below the low mark. A full read
-    /// (64 KiB) must fit under the marks. Otherwise every read would pause and resume reading, at the cost of two
-    /// system calls.
+    /// The limits of a connection's write buffer. Above the high mark, the gateway stops reading from the
+    /// connection that supplies the data. Below the low mark, reading resumes.
+    ///
+    /// A full read (64 KiB) must fit under the marks. Otherwise the gateway would pause and resume after every
+    /// read, which costs two system calls.
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 192 * 1024);
 
     /// Read buffers adapt to the traffic, but stay large enough for a head or a typical message. A read that fills
@@ -52,7 +54,8 @@ enum Transport {
     static final RecvByteBufAllocator READS =
             new AdaptiveRecvByteBufAllocator(2048, 2048, 64 * 1024).maxMessagesPerRead(16);
 
-    /// A piece of a body of at least this size is flushed immediately, while it is still in the CPU cache.
+    /// The minimum size, in bytes, of a piece of an HTTP body that is flushed immediately, while the data is still
+    /// in the CPU cache.
     static final int LARGE_PIECE = 32 * 1024;
 
     private static final ChannelOption<UnixDomainPrincipal> PEER =
@@ -68,7 +71,7 @@ enum Transport {
                 : NioIoHandler.newFactory(SelectorProvider.provider(), () -> strategy);
     }
 
-    /// @param listening the descriptor of a socket that is already listening, which is supported only with epoll
+    /// @param listening the descriptor of a socket that is already listening. Only epoll can reuse such a socket.
     ServerChannel server(Optional<Integer> listening) {
         if (this == NIO) return new NioServerSocketChannel();
         return listening.map(EpollServerSocketChannel::new).orElseGet(EpollServerSocketChannel::new);

@@ -16,8 +16,8 @@ import org.carrel.gateway.http1.ReceivedHead;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Routes requests that tunnel a service's own protocol through a WebSocket. A request without a WebSocket upgrade gets
-/// a response that says whether the client has access.
+/// Routes requests that tunnel a service's own protocol through a WebSocket. If a request is not a WebSocket upgrade,
+/// the response only says whether the client has access to the service.
 final class TunnelRouter {
     private static final Logger log = LoggerFactory.getLogger(TunnelRouter.class);
 
@@ -89,7 +89,7 @@ final class TunnelRouter {
 
     private static RoutingDecision refuse(ClientIdentity client, RawRequest request, int status, String reason) {
         log.info(
-                "tunnel request refused status={} why=\"{}\" path={} from={}",
+                "tunnel request refused status={} reason=\"{}\" path={} from={}",
                 status,
                 reason,
                 request.path(),

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection to a session's app, which runs on the event loop of the clients that it serves. It reads one response
-/// for each request, and streams the response body to the client.
+/// One connection to a session's app. The connection reads one response for each request, and streams the response body
+/// to the client. The connection and its clients share one event loop.
 final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(UpstreamConnection.class);
-    /// A body of up to this size that arrives with its head is copied into the head's buffer, which saves one
-    /// write.
+    /// The size limit for copying a response body into the buffer of the response head. Copying saves one write
+    /// when the head and the body arrive together.
     private static final int MAX_COPIED_BODY_BYTES = 8 * 1024;
 
     /// The owner of a session's connections.
@@ -51,9 +51,9 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         void onResponseHead(RawResponse response);
 
         /// Called when the response is complete.
-        /// @param isFramed whether the response had explicit framing, so that the client's connection can stay
+        /// @param isFramed whether the response had explicit framing, which lets the client's connection stay
         ///     open
-        /// @param reusable whether this connection can be used for another request
+        /// @param reusable whether the connection to the app can be used for another request
         void onResponseComplete(boolean isFramed, boolean reusable);
 
         /// Called when the app switches to another protocol.
@@ -241,14 +241,15 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
             splice(client, present);
         }
         unflushed = client;
-        // The flush may have ended the exchange, if the client has disconnected.
+        // If the client has disconnected, the flush may have ended the exchange.
         if (this.listener != listener) return false;
         if (present.isDone()) finish(listener);
         return true;
     }
 
-    /// Splices a large body, except for its last byte. Reading that byte normally reveals any data that the app
-    /// sends beyond the declared length, which must not be treated as the next response.
+    /// Splices a large response body, but leaves the last byte to an ordinary read. If the app sends more than the
+    /// declared length, that read also picks up the excess data. The excess data must not be mistaken for the next
+    /// response.
     private void splice(GatewayClient client, BodyFraming present) {
         long moved = present.skippableBytes() < Transport.LARGE_PIECE
                 ? 0

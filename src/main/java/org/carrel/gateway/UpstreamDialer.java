@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a connection to a session's app for one request, on one event loop. It retries briefly while the app's backlog
-/// is full, and disconnects if another system user owns the socket.
+/// Opens a connection to a session's app for one request, on one event loop. If the app's listen backlog is full, the
+/// dialer retries briefly. If an unexpected system user owns the app's socket, the dialer disconnects.
 final class UpstreamDialer {
     private static final Logger log = LoggerFactory.getLogger(UpstreamDialer.class);
     private static final int TRIES = 8;
     private static final long PAUSE_MILLIS = 50;
 
-    /// Receives the result. Exactly one of `connected` and `notConnected` is called, unless the caller no longer
-    /// wants the connection or will retry later.
+    /// Receives the result of a connection attempt. The dialer normally calls either `connected` or `notConnected`,
+    /// once. If `stillWants` returns false or `waitsForRoom` returns true, the dialer calls neither.
     interface Caller {
         boolean stillWants();
 
@@ -98,8 +98,8 @@ final class UpstreamDialer {
                 done.cause());
     }
 
-    /// Converts a refusal by the session's node to an error. The lease is requested again if that node's decision
-    /// has changed.
+    /// Returns the error for a stream that the session's node refused. If that node has changed its access
+    /// decision, the gateway requests the lease again.
     private static ProxyFailure hindrance(SessionStreamStatus status) {
         return status == SessionStreamStatus.FULL
                 ? new ProxyFailure.Refused(503, status.message())
@@ -144,8 +144,10 @@ final class UpstreamDialer {
         caller.connected(connection);
     }
 
-    /// Lets the caller wait if the failure suggests that the app is overloaded. A TCP port with a full backlog
-    /// causes only a timeout, and a remote node reports only that its connection was not accepted.
+    /// If a connection failure suggests that the app is overloaded, asks the caller whether it will retry later.
+    ///
+    /// The signs of overload are indirect. A full backlog on a TCP port causes only a timeout. A remote node
+    /// reports only that the app did not accept the connection.
     private boolean waitsForRoom(@Nullable Throwable cause) {
         boolean isOverloaded = cause instanceof StreamRefusedException refused
                 ? refused.status() == SessionStreamStatus.SILENT || refused.status() == SessionStreamStatus.FULL
@@ -157,8 +159,8 @@ final class UpstreamDialer {
         if (caller.stillWants()) dial(triesLeft);
     }
 
-    /// Returns whether a Unix socket's backlog was full. Unlike TCP, such a connection fails immediately instead of
-    /// timing out.
+    /// Returns whether a connection failed because a Unix socket's backlog was full. A Unix socket reports a full
+    /// backlog immediately, whereas a TCP connection times out.
     private static boolean isQueueFull(@Nullable Throwable cause) {
         String message = cause == null ? null : cause.getMessage();
         return message != null && message.contains("Resource temporarily unavailable");

@@ -6,13 +6,12 @@ import java.util.concurrent.TimeUnit;
 
 /// Queues the HTTP/2 streams of one lease until they get a connection to their session.
 ///
-/// A browser requests all files of a page at once, but many apps have one thread and a backlog of five connections.
-/// Connections are therefore opened `BURST` at a time, as browsers do with HTTP/1.1. Another connection is opened when
-/// one of these gets its response, or after `PAUSE_MILLIS`, so that slow responses do not block the queue. Idle
-/// connections are reused in the meantime.
+/// A browser requests all files of a page at once, but many apps have one thread and a backlog of five connections. The
+/// queue therefore reuses idle connections and opens only `BURST` new ones at a time, as browsers do with HTTP/1.1. A
+/// new connection counts toward `BURST` until its response arrives, but for at most `PAUSE_MILLIS`. This time limit
+/// keeps slow responses from blocking the queue.
 ///
-/// The queue's length is bounded by the number of open streams. Each stream waits at most as long as it would wait for
-/// a response.
+/// The number of open streams limits the queue's length. The response timeout limits each stream's wait.
 final class UpstreamQueue {
     private static final int BURST = 6;
     private static final long PAUSE_MILLIS = 100;
@@ -34,10 +33,11 @@ final class UpstreamQueue {
 
     private final EventLoopContext loop;
     private final Deque<Waiter> waiting = new ArrayDeque<>();
-    /// The connections opened within the last `PAUSE_MILLIS` that have no response yet, at most `BURST`.
+    /// The connections that were opened within the last `PAUSE_MILLIS` and have no response yet. There are at most
+    /// `BURST` entries.
     private final Deque<Dial> recentDials = new ArrayDeque<>();
-    /// The number of slow responses that ended while requests were queued. Each allows one more connection to be
-    /// opened.
+    /// The number of connections that the queue may open beyond `BURST`. The number increases when a slow response
+    /// ends while requests are queued.
     private int freed;
     private boolean isOverloaded;
     private boolean waking;
@@ -56,8 +56,8 @@ final class UpstreamQueue {
         wakeSoon();
     }
 
-    /// Requeues a request whose connection the app could not accept. No connection is opened until the pause ends
-    /// or a response arrives.
+    /// Requeues a request because the app could not accept its connection. The queue then opens no connections for
+    /// up to `PAUSE_MILLIS`, or until the app responds to another request.
     void requeue(Waiter waiter) {
         recentDials.removeIf(dial -> dial.by == waiter);
         waiting.addFirst(waiter);
@@ -77,7 +77,8 @@ final class UpstreamQueue {
         wakeSoon();
     }
 
-    /// Processes the queue in a later task, because the caller is still using the event loop's shared buffers.
+    /// Processes the queue in a later task. The queued requests cannot be sent immediately, because the caller is
+    /// still using the event loop's shared buffers.
     void wakeSoon() {
         if (!waking && !waiting.isEmpty()) waking = loop.run(this::wake);
     }

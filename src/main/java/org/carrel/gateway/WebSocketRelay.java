@@ -11,9 +11,10 @@ import org.carrel.gateway.websocket.FrameTracker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Relays a WebSocket between a browser and an app. Bytes are forwarded unchanged, but frame headers are inspected.
-/// This lets the gateway detect user activity and reject invalid frames in both directions. It also inserts pings
-/// between frames to detect a browser that has disappeared, which many apps do not do.
+/// Relays a WebSocket between a browser and an app. The relay forwards bytes unchanged, but inspects frame headers to
+/// detect user activity and to reject invalid frames from either side.
+///
+/// Many apps do not notice when a browser has disappeared, so the relay also pings the browser between frames.
 final class WebSocketRelay extends ByteRelay {
     private static final Logger log = LoggerFactory.getLogger(WebSocketRelay.class);
     private static final int MAX_MISSED_PINGS = 2;
@@ -82,7 +83,7 @@ final class WebSocketRelay extends ByteRelay {
     private void refuse(FrameException broken) {
         connection.loop().parts.metrics.countRefusal(Refusal.FRAME);
         log.info(
-                "websocket frame refused code={} why=\"{}\" session={} user={}",
+                "websocket frame refused code={} reason=\"{}\" session={} user={}",
                 broken.code(),
                 broken.getMessage(),
                 held.key.session(),
@@ -90,7 +91,8 @@ final class WebSocketRelay extends ByteRelay {
         close(broken.code(), String.valueOf(broken.getMessage()));
     }
 
-    /// Closes both connections, and sends a close frame on each one that is not in the middle of a frame.
+    /// Closes the connections to the browser and the app. Each side first receives a close frame, unless that would
+    /// interrupt another frame.
     private void close(int code, String reason) {
         if (ended) return;
         end();
@@ -122,7 +124,8 @@ final class WebSocketRelay extends ByteRelay {
     @Override
     public void tick(long now) {
         if (ended) return;
-        // Reading from the client is paused while the app is too slow, so the client's inactivity must not count.
+        // While the app is too slow, the relay does not read from the client. That time must not count as client
+        // inactivity.
         if (!client.config().isAutoRead()) {
             lastReceivedNanos = now;
             return;
@@ -153,7 +156,7 @@ final class WebSocketRelay extends ByteRelay {
 
     private void closeForPolicy(String reason) {
         log.info(
-                "websocket closed code={} why=\"{}\" session={} user={}",
+                "websocket closed code={} reason=\"{}\" session={} user={}",
                 ControlFrames.POLICY_VIOLATION,
                 reason,
                 held.key.session(),

@@ -9,12 +9,14 @@ public interface AppImages {
     /// method may block briefly.
     Optional<String> problem(App app);
 
-    /// Identifies the content from which new sessions start, if that can change while the settings stay the same.
-    /// An example is the image to which a tag currently refers. Warm sessions with a different value are outdated.
+    /// Returns the version of the software that a new session of the app would run, such as the image ID behind a
+    /// container tag. A warm session with a different version is outdated.
+    ///
+    /// If the software can change only together with the app's settings, the result is empty.
     Optional<String> contentVersion(App app);
 
-    /// Downloads what the app's sessions need, such as an image, if it is missing. This can take minutes and does
-    /// not count as part of a start.
+    /// Downloads any missing files that the app's sessions need, such as a container image. The download can take
+    /// minutes, and does not count toward a session's startup time.
     /// @throws LaunchException if the download fails
     void prepare(App app, ProgressListener progress) throws LaunchException, InterruptedException;
 

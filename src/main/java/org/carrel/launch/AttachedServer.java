@@ -7,8 +7,8 @@ import org.carrel.domain.machine.Endpoint;
 /// The capability of a launcher that attaches sessions to a server that Carrel did not start. The server starts a
 /// session's process on demand, so the process can be suspended and replaced.
 public interface AttachedServer {
-    /// The prefix of the 503 response that an endpoint from `resolveEndpoint` sends when the server behind it is
-    /// unreachable.
+    /// The text that begins a 503 response when an attached app's server is unreachable. The response comes from
+    /// the endpoint that `resolveEndpoint` returned.
     String SERVER_UNREACHABLE_PREFIX = "RStudio Server doesn't answer at ";
 
     /// Returns the endpoint through which Carrel connects to an already running server.

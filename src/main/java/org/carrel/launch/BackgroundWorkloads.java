@@ -16,11 +16,10 @@ import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs one-off background workloads that are not sessions. A workload ends at the latest when its caller closes it.
-/// Running workloads are recorded on disk, so that the next Carrel process can stop and remove any that were left
-/// behind.
+/// Runs one-off background workloads that are not sessions. A workload runs until it exits or is closed. Each running
+/// workload has a marker file, so that Carrel can stop and remove leftover workloads after a restart.
 public final class BackgroundWorkloads {
-    /// The proxy variables, which some networks require for outbound access.
+    /// The environment variables that configure an HTTP proxy. Some networks require a proxy for outbound access.
     private static final List<String> PROXIES =
             List.of("http_proxy", "https_proxy", "no_proxy", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY");
 
@@ -58,7 +57,8 @@ public final class BackgroundWorkloads {
         }
     }
 
-    /// @param spec creates the launch specification from a new ID and an endpoint on which nothing has to listen
+    /// @param spec creates the launch specification from a new ID and an endpoint. The workload does not have to
+    ///     listen on the endpoint.
     public RunningWorkload start(BiFunction<SessionId, Endpoint, LaunchSpec> spec)
             throws IOException, LaunchException, InterruptedException {
         SessionId id = SessionId.of(RandomBytes.next(10));
@@ -71,8 +71,8 @@ public final class BackgroundWorkloads {
         }
     }
 
-    /// Returns the proxy variables of the environment. Variables that contain a password are omitted, because
-    /// untrusted code runs with these variables.
+    /// Returns the HTTP proxy variables, such as `https_proxy`, to pass to a workload. A workload runs untrusted
+    /// code, so variables that contain a password are omitted.
     public static Map<String, String> proxies(Map<String, String> environment) {
         Map<String, String> open = new HashMap<>(environment);
         open.keySet().retainAll(PROXIES);
@@ -84,7 +84,8 @@ public final class BackgroundWorkloads {
     }
 
     private void endOrWarn(SessionId id, Optional<Handle> handle) {
-        // Clear the interrupt flag, because it would close the channel to the starter before the request is sent.
+        // Clear the interrupt flag. Otherwise the channel to the privileged starter would close before the cleanup
+        // request is sent.
         boolean wasInterrupted = Thread.interrupted();
         try {
             end(id, handle);

@@ -23,12 +23,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.domain.session.SessionId;
 
-/// A filtering proxy for the container engine, which would otherwise execute any request as root. Only the requests
-/// that sessions need are allowed (docs/adr/0033), and only for Carrel's own containers. Each connection carries one
-/// request.
+/// A filtering proxy in front of the container engine. The engine itself executes any request as root. The proxy allows
+/// only the requests that sessions need (docs/adr/0033), and only for Carrel's own containers. Each connection carries
+/// one request.
 ///
-/// A request is parsed and rebuilt, so that nothing unchecked reaches the engine. The proxy keeps only the method, the
-/// path, the registry credentials and the container settings in `ContainerSpec`.
+/// The proxy parses and rebuilds each request, so that nothing unchecked reaches the engine. It keeps only the method,
+/// the path, the registry credentials and the container settings in `ContainerSpec`.
 public final class ContainerEngineProxy {
     /// The request target that lists Carrel's containers.
     public static final String LIST_TARGET =
@@ -51,8 +51,9 @@ public final class ContainerEngineProxy {
     private static final int MAX_HEAD_BYTES = 16 * 1024;
     private static final int MAX_BODY_BYTES = 1024 * 1024;
 
-    /// Creates the JSON mapper lazily, for the first container. Every startup lists containers, and a mapper would
-    /// double what the starter loads.
+    /// Delays loading the JSON mapper until the first container is created. Carrel uses the proxy at every startup,
+    /// but only to list containers. Loading the mapper then would double the code that the privileged starter
+    /// loads.
     private static final class Mapper {
         static final ObjectMapper JSON = new ObjectMapper();
     }
@@ -70,11 +71,12 @@ public final class ContainerEngineProxy {
         return SocketChannel.open(UnixDomainSocketAddress.of(socket));
     }
 
-    /// Reads one request, forwards it to the engine and relays the response. Responds with 403 if the request is
-    /// not allowed, and with 503 if the engine is unreachable.
+    /// Reads one request, forwards it to the container engine and relays the response. Responds with 403 if the
+    /// request is not allowed, and with 503 if the engine is unreachable.
     /// @param engine the path of the engine's socket
     /// @param uids tests whether a uid is one that Carrel assigns to sessions
-    /// @param isAllowedAccount tests whether a container may run as the personal system account that it specifies
+    /// @param isAllowedAccount tests whether a container's user is a personal system account that containers may
+    ///     run as
     /// @param onActivity called whenever the engine sends data
     public static void forward(
             SocketChannel client,
@@ -176,8 +178,10 @@ public final class ContainerEngineProxy {
         return head(requestLine + " HTTP/1.1", "Content-Length: 0", login.orElse("Accept: */*"));
     }
 
-    /// Makes a mount read-only unless the container's user may write to its source. Otherwise the engine, which
-    /// runs as root, could create a missing nested mount point on the host.
+    /// Makes each mount read-only unless the container's user may write to the mount's source.
+    ///
+    /// The engine creates missing mount points as root. If one mount were nested inside a writable mount, the
+    /// engine would create the inner mount point on the host.
     private static ContainerSpec restrictMounts(ContainerSpec spec) throws IOException {
         List<ContainerSpec.Mount> mounts = new ArrayList<>();
         for (ContainerSpec.Mount mount : spec.mounts()) {
@@ -197,9 +201,11 @@ public final class ContainerEngineProxy {
         return group == user.gid() || user.groups().contains(group);
     }
 
-    /// Checks that the user could reach the mount source without the mount. The permissions of the files in the
-    /// source still apply. The engine resolves the path again later, so the user must not be able to replace any
-    /// part of it with a symbolic link.
+    /// Checks that the container's user could also reach the mount source directly on the host. Files inside the
+    /// source need no check, because their permissions still apply in the container.
+    ///
+    /// Also checks that the user cannot replace any part of the path with a symbolic link. The engine resolves the
+    /// path again later and would follow such a link.
     private static void requireReachable(String source, ContainerSpec user) throws IOException {
         Path path = Path.of(source);
         require(Files.exists(path), "the volume source " + source + " does not exist on this node");

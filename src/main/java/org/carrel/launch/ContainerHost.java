@@ -11,11 +11,11 @@ import org.carrel.domain.user.Owner;
 /// The privileged host operations that a container launcher needs. They create session directories that belong to the
 /// sessions' users, and connect to the container engine.
 public interface ContainerHost extends UserHomes {
-    /// Creates the session's directory with its `tmp` directory and the given files, and the session's socket
-    /// directory. Also creates the user's home if it is missing.
-    /// @param keepsFiles whether the session requires the user's home
-    /// @param files the startup files. An entry for the session's user is prepended to files named `passwd` and
-    ///     `group`
+    /// Creates the session's directory and its socket directory. The session's directory contains `tmp` and the
+    /// startup files. If the user's home directory is missing, creates that too.
+    /// @param keepsFiles whether the session requires the user's home directory
+    /// @param files the content of the startup files, by name. The files `passwd` and `group` get an additional
+    ///     first line for the session's user.
     /// @throws LaunchException if the session was already started
     RunAs createDirectories(SessionId id, Owner user, boolean keepsFiles, Map<String, String> files)
             throws LaunchException, InterruptedException;
@@ -38,15 +38,14 @@ public interface ContainerHost extends UserHomes {
     /// Deletes all of the session's files, including its log. Does nothing if there are none.
     void forget(SessionId id) throws IOException;
 
-    /// Opens a connection to the container engine for one request. If Carrel has dropped root privileges, it can
-    /// create only containers that `ContainerSpec` allows.
+    /// Opens a connection to the container engine for one request. After Carrel has dropped root privileges, the
+    /// connection can create only containers that satisfy the rules of `ContainerSpec`.
     SocketChannel engine() throws IOException;
 
-    /// The system user as which the session's program must run.
-    /// @param uid the owner of the session's directories, together with `gid`
+    /// The system user that must run the session's program. The session's directories belong to `uid` and `gid`.
     /// @param groups the supplementary groups
-    /// @param isPersonalAccount whether the user is a personal system account, whose primary group may include
-    ///     other users
+    /// @param isPersonalAccount whether this is a person's own system account. The primary group of such an account
+    ///     may include other users.
     /// @param home the absolute path of the home directory
     record RunAs(int uid, int gid, List<Integer> groups, boolean isPersonalAccount, String name, String home) {
         public RunAs {

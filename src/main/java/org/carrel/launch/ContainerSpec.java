@@ -15,17 +15,17 @@ import org.carrel.domain.app.Container;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 
-/// The Docker Engine API request that creates a session's container. `json` serializes the request, and `of` parses it.
-/// All settings that are not components of this record are fixed. A container never runs as root, has no capabilities,
-/// cannot gain privileges, shares only its mounts with the host, and is never restarted. Source: Engine API v1.41,
-/// "Create a container".
-/// @param instanceDirectory the sessions directory of this Carrel instance, which distinguishes the containers of
-///     several instances on one machine
+/// The Docker Engine API request that creates a session's container. Source: Engine API v1.41, "Create a container".
+///
+/// Only the settings in this record can vary. Every container runs as a non-root user without capabilities, and cannot
+/// gain privileges. It shares only its mounts with the host, and is never restarted.
+/// @param instanceDirectory the sessions directory of this Carrel instance. If a machine has several instances, this
+///     path shows which one owns the container.
 /// @param entrypoint the program and arguments that precede `command`
-/// @param uid the user as which the container runs. Neither this value nor `gid` may be 0
+/// @param uid the user that runs the container. Neither `uid` nor `gid` may be 0.
 /// @param groups the supplementary groups, at most `MAX_GROUPS`
 /// @param directory the working directory, or an empty string for the image's default
-/// @param network the name of an engine network, never the host network
+/// @param network the name of a Docker network, never the host network
 /// @param mounts at most 64 mounts
 /// @param labels at most 32 labels, none with Carrel's reserved prefix
 /// @param gpus the names of the GPUs that the container may use

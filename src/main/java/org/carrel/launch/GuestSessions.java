@@ -11,8 +11,8 @@ import org.carrel.launch.LocalProcesses.Activity;
 public interface GuestSessions {
     int MAX_GUESTS = 200;
 
-    /// Returns the sessions that users started directly in the attached server, without Carrel. Any guests beyond
-    /// `MAX_GUESTS` are ignored.
+    /// Returns the sessions that users started without Carrel, directly in an attached server such as RStudio
+    /// Server. The list has at most `MAX_GUESTS` entries.
     List<Guest> guests() throws IOException;
 
     /// @param key a unique ID of the guest's session

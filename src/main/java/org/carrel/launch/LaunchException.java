@@ -1,6 +1,6 @@
 package org.carrel.launch;
 
-/// Thrown when a workload cannot be launched. The message is a sentence for the user that includes what to do next.
+/// Thrown when a workload cannot be launched. The message tells the user what went wrong and what to do next.
 public final class LaunchException extends Exception {
     public LaunchException(String message) {
         super(message);

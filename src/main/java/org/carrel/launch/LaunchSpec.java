@@ -12,21 +12,21 @@ import org.carrel.domain.user.Owner;
 
 /// Describes a workload to launch. `argv` and `environment` must not contain secrets, because both are visible in
 /// /proc.
-/// @param argv the program and its arguments, which no shell interprets
+/// @param argv the program and its arguments. No shell interprets them.
 /// @param directory the working directory, or an empty string for the session's own directory
 /// @param endpoint the address on which the workload must listen. For a Unix socket, the launcher creates a private
-///     directory
-/// @param files the startup files by name, which are written to the session's directory with mode 0400 and are owned by
-///     its user
-/// @param limits the resource limits, which are enforced where the machine supports it
-/// @param account the system account that owns the workload, if the launcher only attaches to an existing server
-/// @param port the port on which the program listens in a private network. The launcher relays the endpoint's socket to
-///     this port, or fails if it cannot
-/// @param container the container to run in. With a container, an empty `argv` selects the image's default command
-/// @param keepsFiles whether the user stores files with the app, so that the session cannot start without the user's
-///     home
-/// @param labels labels for launchers that support them. Together with the container's labels, at most 32 are allowed
-/// @param gpus the names of the GPUs that the workload may use, which a process finds in its environment
+///     directory.
+/// @param files the startup files by name. The launcher writes them to the session's directory, with mode 0400 and the
+///     session's user as owner.
+/// @param limits the resource limits, which are enforced if the machine supports them
+/// @param account the system account that owns the workload. Only launchers that attach to an existing server use it.
+/// @param port the port on which the program listens in a private network. The launcher must relay connections from
+///     `endpoint` to this port, or fail the launch.
+/// @param container the container to run in. With a container, an empty `argv` selects the image's default command.
+/// @param keepsFiles whether users store files with this app. If true, the session cannot start without the user's home
+///     directory.
+/// @param labels labels for launchers that support them. At most 32 are allowed, including the container's labels.
+/// @param gpus the names of the GPUs that the workload may use. A process reads the names from its environment.
 public record LaunchSpec(
         SessionId id,
         Owner user,

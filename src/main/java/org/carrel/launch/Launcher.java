@@ -36,8 +36,8 @@ public interface Launcher extends AutoCloseable {
     /// Finds all of Carrel's workloads in this launcher, including those without a session record.
     List<Found> scan() throws IOException;
 
-    /// Sends a signal to all processes of the workload, immediately after verifying its identity. Does nothing if
-    /// the workload has exited.
+    /// Sends a signal to all processes of the workload. Immediately before that, the launcher verifies that the
+    /// handle still refers to the same process. If the workload has exited, nothing happens.
     void signal(Handle handle, Signal signal) throws IOException;
 
     /// Returns the CPU time and memory of the whole process tree.
@@ -84,8 +84,8 @@ public interface Launcher extends AutoCloseable {
         KILL
     }
 
-    /// @param cpuNanos the CPU time since the start, which never decreases
-    /// @param pssBytes the proportional set size
+    /// @param cpuNanos the total CPU time since the workload started. The value never decreases.
+    /// @param pssBytes the memory usage, measured as proportional set size
     record Usage(long cpuNanos, long pssBytes, int processes) {}
 
     record Found(SessionId id, Handle handle) {}
@@ -100,8 +100,8 @@ public interface Launcher extends AutoCloseable {
         /// @param status the exit code, or 128 plus the signal number
         record Exited(int status) implements WorkloadStatus {}
 
-        /// The workload ended without an exit status, because its shim was also killed or the machine
-        /// restarted.
+        /// The workload ended without an exit status. Either the machine restarted, or the wrapper process that
+        /// records the status was also killed.
         record Vanished() implements WorkloadStatus {}
     }
 }

@@ -12,7 +12,7 @@ import org.carrel.domain.session.SessionId;
 /// A launcher whose sessions' files are on this machine, under the same paths for the app and for Carrel.
 
 public interface LocalLauncher extends Launcher, StartupFiles {
-    /// A session that has this startup file runs in a working copy.
+    /// The name of the startup file that makes a session run in a working copy of the app's files.
     String WORKING_COPY_SCRIPT = "copy.pl";
 
     /// Returns the session's directory; see `Location.directory`.
@@ -25,8 +25,8 @@ public interface LocalLauncher extends Launcher, StartupFiles {
     /// and truncate the file, but the session's user may not.
     Path log(SessionId id);
 
-    /// The file in which `clean` leaves what the session wrote to its working copy, in the format of `collect.pl`. The
-    /// agent may read and truncate the file.
+    /// Returns the file that holds the session's changes to its working copy of the app's files. `clean` writes
+    /// this file in the format of `collect.pl`. The agent may read and truncate the file.
     default Optional<Path> writtenFiles(SessionId id) {
         return Optional.empty();
     }
@@ -54,8 +54,8 @@ public interface LocalLauncher extends Launcher, StartupFiles {
         return Files.exists(directory(id).resolve(name));
     }
 
-    /// Returns a port that is currently free. The readiness check verifies that the session owns the port before
-    /// any traffic is sent to it.
+    /// Returns a port that is currently free. Another process could take the port before the session binds it. The
+    /// readiness check therefore verifies the listening process before Carrel sends any traffic.
     private static int freePort() throws IOException {
         try (ServerSocket trial = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return trial.getLocalPort();

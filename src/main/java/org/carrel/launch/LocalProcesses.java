@@ -12,8 +12,8 @@ public interface LocalProcesses {
     /// Returns the pid of the workload's main process for display, or empty if it is unknown.
     OptionalLong pid(Handle handle);
 
-    /// Restores the normal priority of a workload that has become ready. Workloads start at a lower priority on
-    /// machines where the priority can be raised again.
+    /// Restores the normal scheduling priority of a workload that has become ready. If the machine allows raising
+    /// priorities, workloads run at a lower priority until they are ready.
     default void onReady(Handle handle) throws IOException {}
 
     /// Returns the activity that the workload records in its status files, if it keeps such files.
@@ -27,14 +27,14 @@ public interface LocalProcesses {
     /// @param project the directory of the current project, for display
     record Activity(boolean working, boolean saving, Optional<Instant> lastUse, Optional<String> project) {}
 
-    /// Determines who is listening on a loopback port. Another process may have bound the port first, and would
-    /// then receive the users' requests. The check fails closed: a launcher that cannot identify the listener
+    /// Determines who is listening on the workload's loopback port. If an unrelated process bound the port first,
+    /// that process would receive the users' requests. To be safe, a launcher that cannot identify the listener
     /// returns `STRANGER`.
     default Listener listener(Handle handle, Endpoint.Tcp endpoint) throws IOException {
         return Listener.STRANGER;
     }
 
-    /// The owner of a listening loopback port, relative to a workload.
+    /// Who is listening on a workload's loopback port: no process, the workload itself or an unrelated process.
     enum Listener {
         NOBODY,
         WORKLOAD,

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// A process on this machine, whether or not Carrel started it.
-/// @param user the name of the real user ID, or the number if it has no name
+/// @param user the name of the process's real user, or the numeric uid if that user has no name
 /// @param created the start time, accurate to about 20 ms
 /// @param cpuPercent the usage since the previous sample as a percentage of one core, or 0 for a newly seen process
 /// @param threads the number of threads
 /// @param arguments the command line, truncated to 4 KiB
-/// @param cwd the working directory, or empty if it is inaccessible; only root can read it for other users' processes
+/// @param cwd the working directory, or empty if it is inaccessible. Only root can read this value for other users'
+///     processes.
 /// @param exe the executable, or empty if it is inaccessible
 public record OsProcess(
         long pid,

@@ -2,13 +2,13 @@ package org.carrel.launch;
 
 import java.util.List;
 
-/// A script that runs a program and relays connections from a Unix socket to the program's port in a private network.
-/// The script is written in Perl, which every Debian system has, because a JVM would use more resources than most
-/// sessions.
+/// A Perl script that runs a program in a private network, and relays connections from a Unix socket to the program's
+/// port. Every Debian system has Perl, and a JVM would use more resources than most sessions do.
 ///
-/// The relay exits with the program's status when the program exits. It ignores SIGINT and SIGTERM, which the program
-/// handles. Each connection uses one small process per direction, so that the directions do not block each other. End
-/// of stream is propagated in both directions.
+/// When the program exits, the script exits with the same status. The script leaves SIGINT and SIGTERM to the program.
+///
+/// Each connection uses one small process per direction, so that the directions do not block each other. Each process
+/// also passes on the end of its stream.
 public final class PortRelay {
     /// The default port for the program. It cannot conflict, because each session has a private network.
     public static final int PORT = 8000;

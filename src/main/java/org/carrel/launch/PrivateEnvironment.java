@@ -8,14 +8,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.carrel.domain.app.SecretValue;
 
-/// Rewrites a launch so that other users of the machine can see only its command. Normally the environment and the
-/// working directory are arguments of wrapper programs, which anyone can read in /proc. This class passes them in files
-/// that only the session's user can read. The environment of a running process is readable only by its user and by root
-/// (proc(5)).
+/// Hides a workload's environment variables and working directory from other users of the machine.
+///
+/// Normally, Carrel passes these values as arguments to wrapper programs, and anyone can read arguments in /proc. This
+/// class moves the values into files that only the session's user can read. Once the process runs, only its user and
+/// root can read its environment (proc(5)).
 public final class PrivateEnvironment {
     private static final String SCRIPT = "start";
-    /// The maximum number of characters per file. Quoting can quadruple the length of a text, and a launcher
-    /// accepts at most 64 KiB per file.
+    /// The maximum number of characters in one file of environment variables. A launcher accepts at most 64 KiB per
+    /// file. Shell quoting can make the variables four times as long, so they may need several files.
     private static final int MAX_FILE_LENGTH = 60 * 1024;
 
     private PrivateEnvironment() {}

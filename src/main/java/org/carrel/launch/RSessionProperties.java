@@ -7,20 +7,22 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Optional;
 
-/// The status properties that an `rsession` writes, one per file, to `session-*/properites` (sic). The names are the
-/// same in all releases from 2022.02 to 2026.08 (`RActiveSessions.hpp`, `RActiveSessionStorage.cpp`).
+/// The status properties of an RStudio `rsession` process. Each property is one file in `session-*/properites` (sic).
+/// The file names are the same in all RStudio releases from 2022.02 to 2026.08 (`RActiveSessions.hpp`,
+/// `RActiveSessionStorage.cpp`).
 ///
-/// `last-used` is written only at the start and the end. The modification time of `executing` shows activity in
-/// between, because that file is written when a command starts and shortly after it ends (`SessionConsoleInput.cpp`).
+/// RStudio writes `last-used` only when the session starts and ends. It writes `executing` before and shortly after
+/// each R command (`SessionConsoleInput.cpp`). The modification time of `executing` therefore shows the latest
+/// activity.
 /// @param running 1 while the session runs
 /// @param executing 1 while R executes a command
 /// @param lastUsed fractional milliseconds since the epoch
 /// @param state `saved` after the session has saved its state
-/// @param suspended when the session last started to save its state, in UTC without a zone, or `not-a-date-time` after
-///     the user has returned
+/// @param suspended when the session last began to save its state, in UTC without a zone. After the user returns, the
+///     value is `not-a-date-time`.
 public record RSessionProperties(String running, String executing, String lastUsed, String state, String suspended) {
     private static final String SAVED = "saved";
-    /// The tolerance for comparing times, because some of the files truncate them to whole seconds.
+    /// The tolerance for comparing times. Some of RStudio's property files truncate times to whole seconds.
     private static final Duration TIME_TOLERANCE = Duration.ofSeconds(1);
 
     public boolean isRunning() {
@@ -31,8 +33,8 @@ public record RSessionProperties(String running, String executing, String lastUs
         return isRunning() && executing.equals("1");
     }
 
-    /// Returns whether the session is saving its state. No property says so directly. A save is in progress if it
-    /// started during this run and has not completed.
+    /// Returns whether the session is saving its state. RStudio has no property for this. The method checks whether
+    /// a save began after the session last started and has not completed.
     public boolean isSaving() {
         if (!isRunning() || state.equals(SAVED)) return false;
         Instant startedAt = startedAt().orElse(Instant.EPOCH);
@@ -41,7 +43,7 @@ public record RSessionProperties(String running, String executing, String lastUs
                 .isPresent();
     }
 
-    /// Returns the start time while the session runs, and the end time afterward.
+    /// Returns the session's start time. If the session has already ended, returns its end time instead.
     public Optional<Instant> startedAt() {
         try {
             double millis = Double.parseDouble(lastUsed);

@@ -10,9 +10,9 @@ public interface UserHomes {
     /// Returns the user's home directory, which is created with the user's first workload.
     Path home(Owner user);
 
-    /// Waits until the user's home is accessible, and creates the home if it is missing. This can take as long as a
-    /// disk needs to spin up, and does not count as part of a start.
-    /// @throws LaunchException if the home is not accessible
+    /// Waits until the user's home directory is accessible, and creates the directory if it is missing. A disk may
+    /// have to spin up first. The wait does not count toward the session's startup time.
+    /// @throws LaunchException if the home directory is not accessible
     void awaitHome(Owner user) throws LaunchException, InterruptedException;
 
     /// Returns the paths of users' files whose disk or file server is not responding.

@@ -4,7 +4,7 @@ import org.carrel.server.FeatureSet;
 
 /// The list of Carrel's optional features. To build Carrel without a feature, delete its folder and its line here.
 public final class Features {
-    /// Features open in this order, and each one can use what the features above it provide.
+    /// Features open in this order. Each feature can use what the earlier features provide.
     public static final FeatureSet ALL = new FeatureSet(
             new org.carrel.feature.usage.UsageFeature(),
             new org.carrel.feature.users.UsersFeature(),

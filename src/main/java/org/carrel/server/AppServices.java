@@ -62,7 +62,8 @@ public final class AppServices {
         catalog = sources;
     }
 
-    /// Returns all apps, including the changes of the features that have opened so far.
+    /// Returns the catalog of all apps. A feature can extend the catalog when it opens, so the result reflects only
+    /// the features that have already opened.
     public AppCatalog catalog() {
         return catalog;
     }
@@ -72,7 +73,7 @@ public final class AppServices {
         catalog = wrapper;
     }
 
-    /// Returns the current addresses, which change when services are added or removed.
+    /// Returns the web addresses that Carrel currently serves. They change when services are added or removed.
     public Addresses addresses() {
         return fixedAddresses.with(configured.services());
     }

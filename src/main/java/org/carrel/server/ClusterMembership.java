@@ -27,8 +27,8 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.server.metrics.Metrics;
 
-/// Maintains this node's cluster membership. This feature is opened last and closed first, and no other component waits
-/// for it.
+/// Maintains this node's cluster membership. The server opens this component last and closes it first. No other
+/// component waits for it.
 final class ClusterMembership implements Members, AutoCloseable {
     private final Membership membership;
     private final Runnable stopWatching;

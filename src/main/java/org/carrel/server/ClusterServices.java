@@ -72,8 +72,7 @@ import org.carrel.session.access.HandOverCodes;
 import org.carrel.session.agent.Agent;
 
 /// Gives this node's components access to the cluster, and opens the peer server to which other nodes connect. Without
-/// a cluster key, the cluster consists of this node only. This feature is opened after the agent and before the
-/// gateway.
+/// a cluster key, the cluster consists of this node only. These services open after the agent and before the gateway.
 public final class ClusterServices implements AutoCloseable {
 
     static final String COOKIES = "cookies";
@@ -88,12 +87,13 @@ public final class ClusterServices implements AutoCloseable {
     public final Sessions sessions;
     public final Admission admission;
     final HandOverCodes codes;
-    /// Limits the connections to local workloads whose protocol starts with a greeting from the server.
+    /// Limits the number of connections to apps on this node that send a greeting when a client connects, such as
+    /// Rserve.
     public final ConnectionLimiters connectionLimiters;
     private final Settings settings;
     private final InitialSync initialSync;
     private final BooleanSupplier hasRespondingPeers;
-    /// Reports whether any peer runs a version without the replicated store.
+    /// Reports whether any other node runs an earlier Carrel version that has no replicated store.
     private final BooleanSupplier hasLegacyPeers;
     private final Optional<SessionTransport> transport;
 
@@ -117,8 +117,8 @@ public final class ClusterServices implements AutoCloseable {
             NodeServer server,
             Optional<JoinServer> joins,
             Optional<PeerWebSocketEndpoint> webPeerServer) {
-        /// Returns the peer addresses of the nodes that can sign certificates, as they were received when this
-        /// node joined.
+        /// Returns the peer addresses of the nodes that can sign certificates. This node received the addresses
+        /// when it joined the cluster.
         List<Candidate> issuers() {
             return ClusterServices.issuers(trust);
         }
@@ -251,8 +251,10 @@ public final class ClusterServices implements AutoCloseable {
         }
     }
 
-    /// Call this before the agent opens. If the disk was copied from another node, the journal lists that node's
-    /// sessions, so it is moved aside.
+    /// Loads this node's identity. Call this method before the agent opens.
+    ///
+    /// If the disk was copied from another node, the agent's journal lists that node's sessions. In that case, this
+    /// method moves the journal aside.
     static NodeIdentity identity(Settings settings) throws IOException {
         NodeIdentity me = NodeIdentity.open(StateDirectory.NODE.in(settings));
         if (me.copiedFrom().isEmpty()) return me;
@@ -262,12 +264,13 @@ public final class ClusterServices implements AutoCloseable {
         return me;
     }
 
-    /// Keeps one kind of record in step with the node metadata, where earlier versions store it. Only gateways do this.
+    /// Synchronizes one type of record with the node metadata, where earlier Carrel versions store such records.
+    /// Does nothing unless this node is a gateway.
     public void reconcileLegacyMetadata(LegacyMetadata.Part part) {
         if (isGateway()) closer.add(new LegacyMetadata(List.of(part), views, hasLegacyPeers));
     }
 
-    /// Returns whether any nodes respond with which this node could form a cluster.
+    /// Returns whether this node could form a cluster with at least one of the nodes that currently respond.
     boolean hasRespondingPeers() {
         return hasRespondingPeers.getAsBoolean();
     }
@@ -287,8 +290,8 @@ public final class ClusterServices implements AutoCloseable {
         return trust().map(ClusterTrust::roles).orElse(settings.node().roles());
     }
 
-    /// Returns whether this node is standalone or has the gateway role in its certificate. Without that role, other
-    /// nodes reject its calls on behalf of users.
+    /// Returns whether this node is standalone or has the gateway role in its certificate. Only a gateway may call
+    /// other nodes on behalf of users.
     public boolean isGateway() {
         return trust().isEmpty() || isGateway(trust().get());
     }
@@ -390,8 +393,8 @@ public final class ClusterServices implements AutoCloseable {
                 () -> trust.validUntil().getEpochSecond());
     }
 
-    /// Returns duplicate descriptors of the peer port's socket, which the caller must close. Without native epoll,
-    /// the list is empty and the successor binds the port itself.
+    /// Returns duplicate descriptors of the peer port's socket for a hot restart. The caller must close them. If
+    /// native epoll is unavailable, the list is empty, and the new process binds the port itself.
     List<ListeningSocket> listening() throws IOException {
         Optional<UnixChannel> listener = transport.flatMap(it -> it.peerServer().listener());
         if (listener.isEmpty()) return List.of();

@@ -6,9 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Holds the implementations that features provide, by interface. The interface belongs to whoever needs it: to the
-/// core (such as `Homes`), or to a feature's `api` package, which is the only part of a feature that other features may
-/// import.
+/// Holds the implementations that features provide, keyed by interface.
+///
+/// The code that needs an interface declares it. That code is either the core (as for `Homes`) or a feature. A feature
+/// declares such interfaces in its `api` package, because other features may import only that package.
 public final class Extensions {
     private final Map<Class<?>, List<Object>> byType = new ConcurrentHashMap<>();
 

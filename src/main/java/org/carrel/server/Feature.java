@@ -20,13 +20,15 @@ public interface Feature {
         return List.of();
     }
 
-    /// Declares the feature's commands. This runs for every command line, so it must not do any other work.
+    /// Declares the feature's commands. Carrel calls this method whenever any command runs, so the method must do
+    /// no other work.
     /// @param features all features, which a command needs in order to read the settings file
     default List<Subcommand> commands(FeatureSet features) {
         return List.of();
     }
 
-    /// Provides the launcher for web apps that have a directory but no command. `carrel check` also needs it.
+    /// Provides the launcher for web apps that have a directory but no command. Both the server and `carrel check`
+    /// use this launcher.
     default Optional<FrameworkLauncher> frameworkLauncher() {
         return Optional.empty();
     }

@@ -3,13 +3,13 @@ package org.carrel.server;
 import java.time.Duration;
 import java.time.Instant;
 
-/// The deadline until which a newly started node waits to join the cluster before it starts sessions on its own. The
-/// node waits because another member may already be running the same session.
+/// Limits how long a node waits to join the cluster after Carrel's startup. While the node waits, it creates no
+/// sessions, because another node may already be running the requested session.
 record JoinDeadline(Instant started) {
     /// A node that finds no cluster within this time continues on its own.
     private static final Duration TIMEOUT_WITHOUT_PEERS = Duration.ofSeconds(30);
-    /// The timeout that applies if other nodes respond. It is longer because a cluster exists, and a busy node can
-    /// be slow to join.
+    /// The timeout for joining the cluster if other nodes respond. Their responses show that a cluster exists, and
+    /// a busy node can be slow to join, so this timeout is longer than `TIMEOUT_WITHOUT_PEERS`.
     private static final Duration TIMEOUT_WITH_PEERS = Duration.ofMinutes(2);
 
     boolean hasPassed(Instant now, boolean hasRespondingPeers) {

@@ -75,7 +75,8 @@ public final class KindRegistry {
         return kind.startProblem(app);
     }
 
-    /// Returns the reason why the app cannot run on this machine, also checking the launcher that would start it.
+    /// Checks both the app and the launcher that would start it.
+    /// @return the reason why the app cannot run on this machine, or empty if the app can run
     public Optional<String> findProblem(App app, List<Launcher> launchers) {
         Optional<Launcher> appLauncher =
                 launchers.stream().filter(launcher -> launcher.supports(app)).findFirst();

@@ -13,15 +13,17 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.membership.Candidate;
 
-/// Provides the peer addresses of the other nodes, from the settings and from the members' own announcements.
+/// Provides the peer addresses of the other nodes. The addresses come from the settings and from the announcements of
+/// cluster members.
 ///
-/// Many callers request the addresses every second, so DNS results are cached until the set of peers changes or the
-/// cache expires. The cache must expire, because a host name may become resolvable or point to another machine later.
+/// Many callers request the addresses every second, so this class caches the DNS results. It refreshes the cache when
+/// the set of peers changes. The cache also expires, because a host name may later become resolvable or point to
+/// another machine.
 final class KnownPeers implements Peers {
     private static final int MAX_PEERS = 1000;
     private static final long CACHE_TTL_NANOS = Duration.ofSeconds(10).toNanos();
-    /// How long the addresses from the previous run are used after startup. This is longer than a node needs to
-    /// rejoin the cluster.
+    /// How long after startup this node still contacts the peer addresses that it saved in its previous run. A node
+    /// needs less than this time to rejoin the cluster.
     private static final long REMEMBERED_NANOS = Duration.ofSeconds(60).toNanos();
 
     private final List<SocketAddress> webPeers;
@@ -33,11 +35,12 @@ final class KnownPeers implements Peers {
 
     private record Resolved(Set<Candidate> candidates, long resolvedAtNanos, List<SocketAddress> addresses) {}
 
-    /// @param webPeers the peers that are reached through an HTTP proxy
-    /// @param configured the peers from the settings and from the node that admitted this node
-    /// @param remembered the members from this node's previous run, which are contacted until this node has
+    /// @param webPeers the peers that this node reaches through an HTTP proxy
+    /// @param configured the peers that the settings list, and those that this node received when it joined the
+    ///     cluster
+    /// @param remembered the cluster members from this node's previous run; this node contacts them until it has
     ///     rejoined
-    /// @param views provides the current members
+    /// @param views provides the current cluster members
     KnownPeers(
             List<? extends SocketAddress> webPeers,
             List<Candidate> configured,

@@ -32,7 +32,8 @@ import org.carrel.session.WrittenFiles;
 import org.carrel.session.agent.Agent;
 import org.carrel.session.sharing.SharingAnswer;
 
-/// Implements [Node] for this node. The node's own pages and placements use it, and so do calls from other nodes.
+/// Implements [Node] for this node. It serves both local callers (the portal and session placement) and calls from
+/// other nodes.
 final class LocalNode implements Node {
     private static final int ACCOUNT_LOOKUP_TIMEOUT_SECONDS = 5;
 

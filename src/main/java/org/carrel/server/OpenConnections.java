@@ -1,7 +1,7 @@
 package org.carrel.server;
 
-/// Counts the clients that are connected to a feature's own ports. A node that is about to end its sessions waits for
-/// these clients first.
+/// Counts the clients that are connected to a feature's own ports. Before a node ends its sessions, it waits for these
+/// clients to disconnect.
 @FunctionalInterface
 public interface OpenConnections {
     long count();

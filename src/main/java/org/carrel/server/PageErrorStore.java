@@ -11,7 +11,8 @@ import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.PageErrors;
 
-/// Page errors in the replicated store: every node writes those of its sessions, and gateways read all (docs/adr/0064).
+/// Keeps the errors of sessions' web pages in the replicated store. Each node writes the errors of its own sessions,
+/// and gateways read the errors of all sessions (docs/adr/0064).
 final class PageErrorStore implements PageErrors {
     private static final int MAX_SESSIONS = 50_000;
     private static final Duration RETENTION = Duration.ofDays(32);

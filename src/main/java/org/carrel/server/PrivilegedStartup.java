@@ -25,12 +25,13 @@ import org.carrel.server.host.StateDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sets up the launcher for this node's sessions, and drops root privileges. The setup has three steps, so that other
-/// work that needs root can run between the first two while the privileged starter starts up:
+/// Sets up the launcher for this node's sessions, and drops root privileges. The setup has three steps:
 ///
-/// 1. `start` sends the starter its directories, without waiting for the starter.
+/// 1. `start` sends the directory layout to the privileged starter, without waiting for the starter.
 /// 2. `dropRootPrivileges` permanently drops root privileges, if the process has them.
-/// 3. `launcher` waits for the starter.
+/// 3. `launcher` waits until the starter is ready.
+///
+/// Between steps 1 and 2, the caller can do other work that needs root, while the starter initializes.
 ///
 /// Without root, everything runs under one uid. Closing this object stops the starter, but sessions keep running.
 public final class PrivilegedStartup implements AutoCloseable {
@@ -49,8 +50,8 @@ public final class PrivilegedStartup implements AutoCloseable {
     }
 
     /// @param uids the location of the users' uid assignments, which all Carrel processes on a machine share
-    /// @param ahead the privileged setup that was started in advance for this instance only; if empty, the setup is
-    ///     started now
+    /// @param ahead privileged setup that is already running, and that no other `PrivilegedStartup` object may use;
+    ///     if empty, this method begins the setup
     public static PrivilegedStartup start(Optional<RootPreloader> ahead, Settings settings, Path uids)
             throws IOException, InterruptedException {
         Optional<RootPreloader> rootSetup = ahead.isPresent() ? ahead : RootPreloader.start();
@@ -104,8 +105,8 @@ public final class PrivilegedStartup implements AutoCloseable {
         log.info("dropped root privileges uid={} gid={}", account.uid(), account.gid());
     }
 
-    /// Gives Carrel's own user ownership of the files that it writes after dropping privileges. This method must be
-    /// called as root.
+    /// Makes Carrel's system user the owner of the files that Carrel writes after it drops root privileges. This
+    /// method must be called as root.
     void transferOwnership(Settings settings, FeatureSet features) throws IOException {
         ServiceAccount account = root.orElseThrow().account();
         for (StateDirectory directory : StateDirectory.values()) {
@@ -154,12 +155,14 @@ public final class PrivilegedStartup implements AutoCloseable {
         return uids(settings.storage().sharedHomes().orElse(settings.stateDirectory()));
     }
 
-    /// Returns the default location of the uid assignments, which applies unless several processes share them.
+    /// Returns the default location of the users' uid assignments. The default does not apply if several Carrel
+    /// processes share the assignments.
     public static Path uids(Path stateDirectory) {
         return stateDirectory.resolve("uids");
     }
 
-    /// Returns the identity with which Carrel would read files at runtime if the current user started it now.
+    /// Returns a probe that tests which files a running Carrel could read. If the current user is root, the probe
+    /// uses Carrel's service account. Otherwise, it uses the current user.
     public static FileAccessProbe reader() throws IOException {
         if (!Privileges.isRoot()) return FileAccessProbe.currentUser();
         ServiceAccount account = ServiceAccount.ofThisMachine();
@@ -167,8 +170,10 @@ public final class PrivilegedStartup implements AutoCloseable {
     }
 
     /// Opens all JAR files in advance, because the installation directory may be unreadable after root privileges
-    /// are dropped. The JVM opens each JAR lazily and keeps it open. It does so twice: once for class and resource
-    /// lookups, and once for reads through a URL.
+    /// are dropped.
+    ///
+    /// The JVM opens a JAR on first use and then keeps it open. Each JAR needs two handles: one for class and
+    /// resource lookups, and one for reads through a URL.
     private static void openEveryJar() throws IOException {
         ClassLoader loader = PrivilegedStartup.class.getClassLoader();
         for (String inJars : List.of(

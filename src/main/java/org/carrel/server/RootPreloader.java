@@ -9,9 +9,11 @@ import org.carrel.server.host.NativeLibraries;
 import org.carrel.server.host.Privileges;
 import org.slf4j.LoggerFactory;
 
-/// Starts the work that every start as root needs, regardless of the settings: launching the privileged starter, and
-/// loading what must be read before root is dropped. It runs while the arguments and settings are parsed, which would
-/// otherwise use only one core. Unused resources end with the process.
+/// Runs the startup work that Carrel always needs as root, regardless of the settings. It launches the privileged
+/// starter, and loads whatever must be read before root privileges are dropped.
+///
+/// The work runs in parallel with the parsing of arguments and settings, because parsing uses only one core. Resources
+/// that remain unused are released when the process exits.
 public final class RootPreloader {
     static {
         // Initialize logging first, because concurrent initialization from two threads loses or delays log lines.

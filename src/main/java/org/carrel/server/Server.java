@@ -29,13 +29,17 @@ import org.carrel.session.placement.Placements;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates and wires all components of a Carrel process in dependency order: the agent (which adopts running sessions),
-/// the peer server, the gateway and the cluster membership. They are closed in reverse order, and sessions keep
-/// running. The agent is opened as late as possible, because as root it must wait for the starter.
+/// Creates and wires all components of a Carrel process.
+///
+/// The components open in dependency order: the agent, the peer server, the gateway and the cluster membership. They
+/// close in reverse order. Sessions keep running, and the next agent adopts them.
+///
+/// If Carrel was started as root, the agent must wait for the privileged starter. The agent therefore opens as late as
+/// the dependencies allow.
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
-    /// How long to wait for the other nodes before serving clients, which wait meanwhile. It allows two handshake
-    /// attempts with a hung node.
+    /// How long a starting server waits for the other nodes' state before it serves clients. Clients that have
+    /// already connected wait too. The timeout allows two handshake attempts with a hung node.
     private static final Duration PEER_WAIT_TIMEOUT = Duration.ofSeconds(15);
 
     private final Closer closer = new Closer();
@@ -163,8 +167,8 @@ public final class Server implements AutoCloseable {
         return sessions.agent;
     }
 
-    /// Waits until there are no connections through this node's fronts, and none from other nodes' fronts to this
-    /// node's workloads.
+    /// Waits until this node carries no TCP front connections. This includes connections that other nodes' TCP
+    /// fronts forward to apps on this node.
     public void awaitIdleFronts(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         List<OpenConnections> fronts = node.extensions.all(OpenConnections.class);
@@ -172,8 +176,8 @@ public final class Server implements AutoCloseable {
                 && System.nanoTime() < deadline) TimeUnit.MILLISECONDS.sleep(50);
     }
 
-    /// Starts serving users. It first waits for the other nodes' state, so that their sessions are not reported as
-    /// nonexistent.
+    /// Waits for the other nodes' state, and then starts serving users. Without that state, this node would report
+    /// that sessions on other nodes do not exist.
     public void accept() throws InterruptedException {
         long startedAt = System.nanoTime();
         node.legacy.retireFiles(node.store);
@@ -196,8 +200,8 @@ public final class Server implements AutoCloseable {
         return cluster.sessionStreams();
     }
 
-    /// Releases the exclusive resources for the new process in a hot restart. Only the gateway and the components
-    /// that open session connections need stay open.
+    /// Closes most components during a hot restart, so that the new process can acquire their exclusive resources.
+    /// The gateway stays open, and so do the components that carry existing connections to sessions.
     public void closeForHandoff() {
         closer.release(gateway);
         membership.filter(closer::release).ifPresent(ClusterMembership::abandon);

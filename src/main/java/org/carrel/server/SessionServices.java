@@ -18,7 +18,8 @@ import org.carrel.session.history.SessionHistory;
 import org.carrel.session.placement.GrantStore;
 import org.carrel.session.placement.PlacementCallHandler;
 
-/// Opens the agent, which adopts the running sessions, and the components that observe this node's sessions.
+/// Opens the agent and the components that observe this node's sessions. When the agent opens, it adopts the sessions
+/// that are already running.
 public final class SessionServices {
     /// The time just before the agent opened.
     public final Instant openedAt;

@@ -58,7 +58,8 @@ public final class UserServices {
     final TokenProviders tokenProviders;
     private final ProviderEnrolments enrolments;
     private final List<PasswordProvider> passwordProviders;
-    /// Until the node is connected to its cluster, no name is known to be free.
+    /// Checks whether a user name is taken on other nodes. Until this node is connected to its cluster, the result
+    /// is always `Unknown`.
     private volatile RemoteUserNames otherNodes;
 
     UserServices(
@@ -122,7 +123,8 @@ public final class UserServices {
         tokenProviders = TokenProviders.of(settings.signIn().providers(), registry::user);
     }
 
-    /// Starts comparing users with the other nodes and with the identity providers.
+    /// Starts the checks that compare this node's users with the other nodes' users files and with the identity
+    /// providers.
     void connect(NodeContext node, ClusterServices cluster) {
         otherNodes = new RemoteUsersFiles(cluster.views, cluster.nodes, node.time);
         Map<ProviderId, SubjectLookup> lookups = providers.lookups();
@@ -153,7 +155,8 @@ public final class UserServices {
         return directory.find(name).isPresent();
     }
 
-    /// The directory leaves out disabled users, but the registry still has them.
+    /// Returns the user's status. `UserDirectory` omits disabled users, so this method looks for them in the user
+    /// registry.
     private UserStatus statusOf(UserId name) {
         Optional<Account> account = directory.find(name);
         if (account.isPresent()) return new UserStatus.Active(account.get().groups());

@@ -4,19 +4,20 @@ import java.util.Optional;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.session.SessionKey;
 
-/// Tracks where home directories are stored, and restricts the sessions that use them accordingly.
+/// Tracks where home directories are stored. A session that needs a home directory may start only on a node that can
+/// reach that directory.
 public interface Homes {
     /// Returns where a session with this key must be placed to reach its home.
     HomeLocation of(SessionKey key);
 
-    /// Waits briefly until this node has compared the user's home with its replicas.
-    /// @return false if the caller must ask again
+    /// Waits briefly until this node has compared the user's home directory with the replicas on other nodes.
+    /// @return false if the comparison has not finished, and the caller must try again
     default boolean awaitChecked(SessionKey key) throws InterruptedException {
         return true;
     }
 
-    /// Returns the reason why this node cannot start the session, such as a home that is on another node or is
-    /// being moved.
+    /// Returns the reason why the user's home directory prevents the session from starting on this node. For
+    /// example, the directory is on another node or is being moved.
     Optional<String> homeProblem(SessionKey key);
 
     /// Runs an attempt to start a session, and prevents homes from being moved away in the meantime.

@@ -14,8 +14,8 @@ import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.session.Progress.Stage;
 
-/// Reports the progress of one session's start by following the views. The feed has a single reader, and ends after
-/// READY or FAILED.
+/// Reports the progress of one starting session, which it derives from successive cluster views. The feed supports a
+/// single reader, and ends after the stage READY or FAILED.
 public final class ProgressFeed implements Feed<Progress> {
     private final Feed<View> views;
     private final SessionId id;

@@ -6,11 +6,11 @@ import org.carrel.domain.quota.Grant;
 
 /// The temporary quota increases of the whole cluster.
 public interface QuotaGrants {
-    /// Returns the grants under their users' current names. Revoked grants and removed users are omitted, but
-    /// expired grants may be included.
+    /// Returns the grants, each with its user's current name. The list omits revoked grants and the grants of
+    /// removed users. It may include expired grants.
     List<Grant> all();
 
-    /// @throws IllegalStateException if this node may not add one; the message says why
+    /// @throws IllegalStateException if this node may not add a grant; the message says why
     void add(Grant grant) throws IOException, InterruptedException;
 
     /// Revokes a grant. The change takes effect even if the disk is full.

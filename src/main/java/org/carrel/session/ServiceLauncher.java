@@ -8,17 +8,20 @@ import org.carrel.domain.machine.NodeName;
 
 /// Sets the number of replicas of a service across the cluster.
 public interface ServiceLauncher {
-    /// Starts replicas on the least busy nodes that have the app, or stops replicas on the busiest nodes, until the
-    /// requested number is running. The launch continues even if the feed is not read.
+    /// Starts or stops replicas until the requested number is running. New replicas start on the least busy nodes
+    /// that have the app. Surplus replicas stop on the busiest nodes. The launch continues even if nobody reads the
+    /// returned feed.
     /// @param replicas the number of replicas, from 0 to 1000
     /// @return the launch's progress, or empty if this node is already launching the app
     Optional<Feed<Step>> launch(AppId app, int replicas);
 
-    /// @param text a sentence without the node's name, or for OUTPUT one line of at most 2,000 characters
+    /// One progress report of a launch.
+    /// @param text a sentence that describes the step without naming the node. For `OUTPUT`, the text is instead
+    ///     one output line of at most 2,000 characters
     record Step(StepType what, Optional<NodeName> node, String text) {}
 
     enum StepType {
-        /// A node was selected.
+        /// A node was selected to run a replica.
         CHOSEN,
         /// The service's installation printed a line.
         OUTPUT,

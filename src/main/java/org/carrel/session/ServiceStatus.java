@@ -9,7 +9,7 @@ import org.carrel.domain.session.SessionId;
 /// @param why the reason for a failure
 /// @param copy the session of the running replica
 /// @param output at most 2,000 lines of installation output
-/// @param next the number of the output line to request next
+/// @param next the line number at which the next request for output should begin
 public record ServiceStatus(State state, String why, Optional<SessionId> copy, List<String> output, long next) {
     public ServiceStatus {
         output = List.copyOf(output);

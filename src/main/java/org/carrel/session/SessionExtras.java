@@ -4,7 +4,7 @@ import java.util.Map;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.Session;
 
-/// Provides the variables and labels that a new session gets in addition to its app's settings.
+/// Provides the environment variables and labels that a new session gets in addition to those in its app's settings.
 @FunctionalInterface
 public interface SessionExtras {
     SessionExtras NONE = (session, app, path) -> new Pieces(Map.of(), Map.of());

@@ -7,12 +7,13 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionKey;
 
 /// A user's request for a session.
-/// @param ticket identifies the request, so that repeating it continues the same attempt
-/// @param on the node that the user selected, which rules out all other nodes
-/// @param elsewhere whether the user chose not to wait for unreachable nodes that may already run the session
+/// @param ticket the request's ID. A repeated request with the same ticket continues the same attempt
+/// @param on the node that the user selected; if present, no other node is considered
+/// @param elsewhere true if the user chose not to wait for unreachable nodes, although one of them may already run the
+///     session
 /// @param selection the options that the user selected and is allowed to use
-/// @param waits whether to queue the request instead of refusing it if there is no capacity; a queued request must be
-///     repeated within 60 seconds
+/// @param waits what happens if there is no capacity: true queues the request, and false refuses it. The caller must
+///     repeat a queued request within 60 seconds
 public record SessionRequest(
         SessionKey key,
         RequestId ticket,

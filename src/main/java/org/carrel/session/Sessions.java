@@ -15,15 +15,16 @@ import org.carrel.session.sharing.SharingAnswer;
 
 /// The operations on existing sessions, whether they run on this node or on another.
 public interface Sessions {
-    /// Reports the progress of a start, beginning with the current stage, until the session is ready or has ended.
+    /// Reports the progress of a starting session. The feed begins with the current stage, and continues until the
+    /// session is ready or has ended.
     Feed<Progress> watch(SessionId id);
 
-    /// Stops a session in the way that its kind defines. The call is idempotent and does not wait for the session
-    /// to exit.
-    /// @return the updated session, or empty if it does not exist
+    /// Stops a session, using the stop procedure of its app kind. The call is idempotent and does not wait for the
+    /// session to exit.
+    /// @return the updated session, or empty if the session does not exist
     Optional<Session> stop(SessionId id, End reason) throws InterruptedException;
 
-    /// Resets the session's idle time, because the user chose to keep it running.
+    /// Resets the session's idle time. Called when the user chooses to keep the session running.
     Optional<Session> extend(SessionId id, Owner by) throws InterruptedException;
 
     /// Changes who may use a session in addition to its owner.

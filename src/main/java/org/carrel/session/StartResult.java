@@ -17,8 +17,8 @@ public sealed interface StartResult {
     /// @param shortage a sentence that says which resource is lacking and how much is available
     record Full(String shortage, Duration retryAfter) implements StartResult {}
 
-    /// The request is queued, or is waiting for a node to return. Repeating it with the same ticket keeps its
-    /// position.
+    /// The request is queued, or is waiting for an unreachable node. To keep its position in the queue, the caller
+    /// repeats the request with the same ticket.
     /// @param expected the remaining wait, if known
     record Waiting(PlacementStage reason, Duration retryAfter, Optional<ExpectedWait> expected) implements StartResult {
         public Waiting(PlacementStage reason, Duration retryAfter) {
@@ -31,6 +31,7 @@ public sealed interface StartResult {
 
     record Draining() implements StartResult {}
 
-    /// @param reason the cause and what to do, such as an unknown app, an unsupported kind or a full disk
+    /// The session cannot start, for example because of an unknown app, an unsupported app kind or a full disk.
+    /// @param reason a message that gives the cause and says what to do
     record Impossible(String reason) implements StartResult {}
 }

@@ -12,14 +12,17 @@ import org.carrel.domain.user.Owner;
 /// Reports users' session time across the cluster, for enforcing quotas and showing the remaining time.
 @FunctionalInterface
 public interface UsedTime {
-    /// Returns how long the user's sessions have been ready since Monday. Concurrent sessions count separately, and
-    /// time spent waiting or starting does not count. The call usually takes milliseconds, and blocks for at most 2
-    /// seconds.
+    /// Returns the total time that the user's sessions have spent in the ready state since Monday. The times of
+    /// concurrent sessions add up. Time spent waiting or starting does not count.
+    ///
+    /// The call usually takes milliseconds, and blocks for at most 2 seconds.
     Used thisWeek(Owner who) throws InterruptedException;
 
+    /// One user's session time in the current week.
     /// @param byApp a lower bound of the time used, by app name
-    /// @param week the current week in this node's time zone; any remaining time must be used before it ends
-    /// @param unreachable the nodes that did not respond in time; their usage is missing and never causes a refusal
+    /// @param week the current week in this node's time zone. Unused quota expires when the week ends
+    /// @param unreachable the nodes that did not respond in time. Usage on these nodes is missing, so it does not
+    ///     count against the quota
     record Used(Map<String, Duration> byApp, CalendarWeek week, Set<NodeName> unreachable) {
         public Used {
             byApp = Map.copyOf(byApp);

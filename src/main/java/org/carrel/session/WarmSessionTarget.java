@@ -6,7 +6,7 @@ import org.carrel.domain.app.App;
 /// Computes this node's share of the cluster's warm sessions for an app.
 @FunctionalInterface
 public interface WarmSessionTarget {
-    /// @return the number of warm sessions, or empty if the other members are not known yet and the current
-    ///     sessions should be kept
+    /// @return the number of warm sessions that this node should run, or empty if the other nodes are not known
+    ///     yet. If the result is empty, the node should keep its current warm sessions
     OptionalInt of(App app);
 }

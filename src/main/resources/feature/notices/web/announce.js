@@ -5,12 +5,12 @@ import { h } from "./dom.js";
 import { toast } from "./frame.js";
 import { t } from "./words.js";
 
-const MOST = "400"; // characters
+const MAX = "400"; // characters
 
 /** @return {Promise<void>} */
 export async function announce() {
   const told = await list("/notices").catch(() => []);
-  const text = h("textarea", { id: "announce-text", maxlength: MOST, rows: "3", required: true, autofocus: true });
+  const text = h("textarea", { id: "announce-text", maxlength: MAX, rows: "3", required: true, autofocus: true });
   const until = h("input", { id: "announce-until", type: "datetime-local" });
   const warning = h("input", { id: "announce-warning", type: "checkbox" });
   const form = h(

@@ -14,7 +14,7 @@ const MANIFEST = "manifest.json";
 const ARCHIVE = /\.(tar\.gz|tgz)$/i;
 /** Hidden files may contain histories and passwords. The others are regenerated or specific to this computer. */
 const LEFT_OUT = /(^|\/)(\.|__pycache__\/)|^(renv|rsconnect|venv|packrat\/(lib[^/]*|src))\//;
-const FRONT_MATTER_MOST = 65536; // bytes
+const MAX_FRONT_MATTER = 65536; // bytes
 
 /**
  * @param {File[]} chosen single files, or those of one folder
@@ -58,7 +58,7 @@ async function metadataOf(files) {
   if (top.some((name) => /^(plumber|entrypoint)\.r$/i.test(name))) return { appmode: "api" };
   const document = main(/\.rmd$/i);
   if (document) {
-    const head = (await files.get(document)?.slice(0, FRONT_MATTER_MOST).text()) ?? "";
+    const head = (await files.get(document)?.slice(0, MAX_FRONT_MATTER).text()) ?? "";
     const [, frontMatter = ""] = head.split(/^---\s*$/m);
     return { appmode: /^(runtime|server):\s*["']?shiny/m.test(frontMatter) ? "rmd-shiny" : "rmd-static", primary_rmd: document };
   }

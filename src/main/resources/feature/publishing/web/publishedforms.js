@@ -6,14 +6,14 @@ import { t } from "./words.js";
 
 /** @typedef {Record<string, any>} App a REST resource */
 
-const TITLE_MOST = 1024;
+const MAX_TITLE = 1024;
 const MAX_DESCRIPTION_LENGTH = 300;
 const MAX_GROUPS_SHOWN = 20;
 const AS_TYPED = { autocomplete: "off", autocapitalize: "none", spellcheck: "false" };
 
 /** @param {App} app */
 export function titleForm({ guid, title, description = "" }) {
-  const typed = h("input", { required: true, maxlength: TITLE_MOST, autocomplete: "off", value: title });
+  const typed = h("input", { required: true, maxlength: MAX_TITLE, autocomplete: "off", value: title });
   const text = h("input", { maxlength: MAX_DESCRIPTION_LENGTH, autocomplete: "off", value: description });
   const fields = [field("app-title", t("published.new-title"), typed, t("published.address-stays")), field("app-description", t("published.description"), text, t("published.description-hint"))];
   return formDialog(t("published.rename"), t("published.save"), fields, async () => {

@@ -1,7 +1,7 @@
 // Packs files into a tar.gz. Source: POSIX.1-2017, pax, "ustar Interchange Format" and "pax Extended Header".
 
 const BLOCK = 512;
-const NAME_MOST = 100; // bytes in a header
+const MAX_NAME = 100; // bytes in a header
 const utf8 = new TextEncoder();
 
 /**
@@ -29,7 +29,7 @@ export function pack(files, progress, signal) {
 function entry(path, file) {
   const modified = file instanceof File ? file.lastModified : Date.now();
   const plain = member(path, file, "0", modified);
-  return utf8.encode(path).length <= NAME_MOST ? plain : [...member("pax", new Blob([record(` path=${path}\n`)]), "x", modified), ...plain];
+  return utf8.encode(path).length <= MAX_NAME ? plain : [...member("pax", new Blob([record(` path=${path}\n`)]), "x", modified), ...plain];
 }
 
 /** @param {string} rest of a record, which begins with its own length */
@@ -49,7 +49,7 @@ function member(name, content, type, modified) {
   const header = new Uint8Array(BLOCK);
   const text = (/** @type {number} */ at, /** @type {number} */ size, /** @type {string} */ value) => utf8.encodeInto(value, header.subarray(at, at + size));
   const octal = (/** @type {number} */ at, /** @type {number} */ size, /** @type {number} */ value) => text(at, size, value.toString(8).padStart(size - 1, "0"));
-  text(0, NAME_MOST, name);
+  text(0, MAX_NAME, name);
   octal(100, 8, 0o644);
   octal(108, 8, 0);
   octal(116, 8, 0);

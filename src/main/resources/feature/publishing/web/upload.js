@@ -7,15 +7,15 @@ import { kindOf } from "./publishedlabels.js";
 import { pack } from "./tar.js";
 import { bytes, n, t } from "./words.js";
 
-const NAME_MOST = 64;
+const MAX_NAME = 64;
 
 /**
  * @param {{ guid: string, live?: number }} [app] omitted to create a new app
  * @return {Promise<string | undefined>} the app's GUID, once its build has started
  */
 export async function uploadForm(app) {
-  const choice = chooser((suggested) => (name.value ||= suggested.slice(0, NAME_MOST)));
-  const name = h("input", { required: true, maxlength: NAME_MOST, autocomplete: "off" });
+  const choice = chooser((suggested) => (name.value ||= suggested.slice(0, MAX_NAME)));
+  const name = h("input", { required: true, maxlength: MAX_NAME, autocomplete: "off" });
   const preview = h("input", { type: "checkbox", checked: !!app?.live });
   const bar = h("progress", { id: "upload-progress", max: 1 });
   const doing = h("label", { for: bar.id, role: "status" });

@@ -16,7 +16,7 @@ nameTab(t("people.title"));
 const COLUMNS = ["user", "state", "from", "groups", "seen", "acts"];
 const CHIPS = { active: "ready", invited: "reserved", disabled: "ended" };
 /** More rows would slow the page down, and the search finds the rest. */
-const SHOWN_MOST = 200;
+const MAX_SHOWN = 200;
 
 const rows = h("tbody");
 const count = h("p.soft", { role: "status" });
@@ -55,8 +55,8 @@ async function load() {
 function show() {
   const wanted = filter.value.trim().toLowerCase().split(/\s+/);
   const found = users.filter((one) => wanted.every((word) => `${one.user} ${one.name ?? ""} ${one.email ?? ""} ${one.groups.join(" ")} ${one.from} ${one.state}`.toLowerCase().includes(word)));
-  fill(rows, ...found.slice(0, SHOWN_MOST).map(row));
-  fill(count, found.length > SHOWN_MOST ? t("people.count-shown", { shown: SHOWN_MOST, count: found.length }) : n("people.count", found.length));
+  fill(rows, ...found.slice(0, MAX_SHOWN).map(row));
+  fill(count, found.length > MAX_SHOWN ? t("people.count-shown", { shown: MAX_SHOWN, count: found.length }) : n("people.count", found.length));
 }
 
 /** @param {User} one */

@@ -85,10 +85,10 @@ class ContainerSettingsTest {
                 .containsExactly(
                         "apps.a.image must be an image name such as rocker/shiny:4, not \"x y\"",
                         "apps.b.container requires an image",
-                        "apps.c.container.network must be a container network other than"
-                                + " the host network, such as `bridge` or `none`, not \"host\"",
-                        "apps.d.container.network must be a container network other than the"
-                                + " host network, such as `bridge` or `none`, not \"container:y\"",
+                        "apps.c.container.network must be a container network such as"
+                                + " `bridge` or `none` (`host` is not allowed), not \"host\"",
+                        "apps.d.container.network must be a container network such as"
+                                + " `bridge` or `none` (`host` is not allowed), not \"container:y\"",
                         "apps.e.container.volumes must be an absolute path, not data",
                         "apps.f.container.volumes must be a path that does not contain \"..\", not /srv/../root",
                         "apps.g.container.volumes must have the form HOST_PATH[:CONTAINER_PATH[:MODE]], where MODE is ro or rw (for example, /srv/data:/data:ro), not \"/srv:/srv:rx\"",

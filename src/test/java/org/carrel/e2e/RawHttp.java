@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /// The response to a request sent to 127.0.0.1 on a new connection. The test controls every request header, including
-/// `SimulatedHost`.
+/// `Host`.
 /// @param statusLine the status line as received
 /// @param head the status line and the header lines
 /// @param body the body as received, including any chunked framing

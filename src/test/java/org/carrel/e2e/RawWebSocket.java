@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// A WebSocket client that lets the test control every header, including `SimulatedHost`, which the JDK's client
+/// A WebSocket client that lets the test control every header, including `Host`, which the JDK's client
 /// restricts.
 final class RawWebSocket implements AutoCloseable {
     private static final String KEY = "dGhlIHNhbXBsZSBub25jZQ==";

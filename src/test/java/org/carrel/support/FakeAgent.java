@@ -226,9 +226,9 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         App app = find(start.key().app()).orElseThrow().app();
         for (Limit limit : allowance(app, start.key().owner()).limits()) {
             List<Session> counted = sessions.values().stream()
-                    .filter(it -> it.state().isLive() && limit.counted().includes(it.key(), _ -> Optional.empty()))
+                    .filter(it -> it.state().isLive() && limit.scope().includes(it.key(), _ -> Optional.empty()))
                     .toList();
-            if (counted.size() < limit.most()
+            if (counted.size() < limit.max()
                     || counted.stream().anyMatch(it -> it.key().equals(start.key()))) continue;
             boolean ending = counted.stream().anyMatch(it -> it.state() instanceof SessionState.Draining);
             return Optional.of(

@@ -37,8 +37,8 @@ public final class FileAuthenticator implements Authenticator {
 
     private record Decoys(UsersFileContent source, List<PasswordHash> hashes) {}
 
-    /// @param fallback looks up users who are not in the file. A separate authenticator would spend time only on
-    ///     these users, and its timing would reveal that they exist
+    /// @param fallback looks up users who are not in the users file. They have no authenticator of their own,
+    ///     because its additional hash check would take time and reveal that they exist
     /// @param confirmsOnly selects the fallback users whose password is valid for re-authentication but not for
     ///     signing in
     public FileAuthenticator(

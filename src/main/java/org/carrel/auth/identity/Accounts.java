@@ -38,26 +38,28 @@ public interface Accounts {
         public void onChange(Runnable listener) {}
     };
 
-    /// The account that has this name now. If the name's last account was removed, the result is that account. If
-    /// the name was never used, the result is an ID that the first user with this name will own.
+    /// Returns the account that currently has this name. If the user was removed, returns the removed account. If
+    /// the name was never used, returns the ID that its first user will own.
     AccountId idOf(UserId name);
 
-    /// Returns the account to record in the label of an owner's home. An app's storage has a fixed ID that is not
-    /// in the user registry.
+    /// Returns the account ID with which the owner's home directory is labeled. If the owner is an app's storage,
+    /// the result is a fixed ID that is not in the user registry.
     default Optional<AccountId> ofHome(Owner owner) {
         if (owner instanceof UserId name) return Optional.of(idOf(name));
         return owner.is(Owner.Role.STORAGE) ? Optional.of(new AccountId(owner + "~0")) : Optional.empty();
     }
 
-    /// The account that had this name at that time. Use it for data of earlier versions, which stored only names.
+    /// Returns the account that had the name at the given time. Use this method for data from earlier Carrel
+    /// versions, which stored only names.
     default AccountId idAt(UserId name, Instant time) {
         return idOf(name);
     }
 
-    /// The current name of the user who owns this account's belongings: the account's own user, or the user to whom
-    /// an administrator handed them over. The name differs from the account's first name if two accounts were
-    /// created under one name during a network partition.
-    /// @return empty if the account was removed and not handed over, or if this node has not received it yet
+    /// Returns the current name of the user who owns the account's data. This is the account's own user, unless an
+    /// administrator has transferred the data to someone else.
+    ///
+    /// An account's name can change if a network partition has produced two accounts with the same name.
+    /// @return empty if the account was removed without a transfer, or has not been replicated to this node yet
     Optional<UserId> nameOf(AccountId account);
 
     /// The person's name from a class list. Only gateways know it.
@@ -65,18 +67,18 @@ public interface Accounts {
         return Optional.empty();
     }
 
-    /// Returns whether the account was removed, even if its belongings were handed over to another user. Returns
-    /// false for an account that this node has not received yet.
+    /// Returns whether the account was removed, even if its data was transferred to another user. Returns false for
+    /// an account that has not been replicated to this node yet.
     boolean isRemoved(AccountId account);
 
-    /// Whether the user who has this name now owns the belongings of this account. Use this method instead of
-    /// comparing IDs, because one user can own several.
+    /// Returns whether the current holder of the name owns the account's data. Use this method instead of comparing
+    /// account IDs, because one user can own several accounts.
     default boolean owns(UserId name, AccountId account) {
         return nameOf(account).filter(name::equals).isPresent();
     }
 
-    /// Reports user names that occur in the data of an earlier version. If a name has no account, its user was once in
-    /// a users file, and a newcomer with that name must inherit nothing.
+    /// Records user names that occur in data from an earlier Carrel version. A name without an account belonged to
+    /// someone who has since left the users file. A new user with that name must not inherit the data.
     default void noteUsed(Collection<UserId> names) {}
 
     /// Returns a counter that increases whenever a result may have changed.

@@ -4,8 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.carrel.domain.user.Principal;
 
-/// The client of a connection to a front.
-/// @param address the client's address
+/// The client of a connection to a TCP front.
 /// @param by the user authenticated by a token, certificate or cookie, or empty if the client was allowed by its
 ///     address
 /// @param protocol the connection's transport

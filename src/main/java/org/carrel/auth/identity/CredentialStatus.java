@@ -2,10 +2,10 @@ package org.carrel.auth.identity;
 
 import java.util.function.BooleanSupplier;
 
-/// Tracks whether a sign-in or a token is still valid. It becomes invalid when it is revoked or its user is removed,
-/// and open connections check for that.
+/// Lets an open connection check whether its sign-in or token is still valid. A credential becomes invalid when it is
+/// revoked or its user is removed.
 ///
-/// All credentials that belong to the same sign-in or token have equal instances.
+/// Two instances are equal if they belong to the same sign-in or token.
 public final class CredentialStatus {
     /// The status of a credential that can never be revoked.
     public static final CredentialStatus ALWAYS_VALID = new CredentialStatus("", "", () -> true);

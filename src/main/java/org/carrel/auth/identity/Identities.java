@@ -10,7 +10,7 @@ import org.carrel.domain.user.Principal;
 
 /// Authenticates a request from its headers. No method blocks, because event loops call them for every request.
 public interface Identities {
-    /// @param origin the origin to which the request was sent
+    /// @param origin the portal, session or service to which the request was sent
     Identity identify(RequestHead head, Origin origin);
 
     /// Validates the credential of a connection again after a hot restart.
@@ -29,8 +29,8 @@ public interface Identities {
     }
 
     /// Returns a counter that increases whenever a credential may have become invalid, for example after a
-    /// sign-out, a token revocation or a change of users. Open connections must then check their credentials again.
-    /// The call is a single read, and does not reflect expiry over time.
+    /// sign-out. Open connections must then check their credentials again. The counter does not increase when a
+    /// credential merely expires. The call costs a single read.
     long version();
 
     sealed interface Identity {

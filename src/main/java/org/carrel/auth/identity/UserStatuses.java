@@ -25,14 +25,14 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
         return account.isEmpty() || isHeldBy(name, account.get()) ? byName.apply(name) : new UserStatus.FormerAccount();
     }
 
-    /// Returns whether the name's current user owns the account. The second condition covers a user whom this node
-    /// has not received yet.
+    /// Returns whether the current holder of the name owns the account. If the user has not been replicated to this
+    /// node yet, a matching account ID is enough.
     private boolean isHeldBy(UserId name, AccountId account) {
         return accounts.owns(name, account) || accounts.idOf(name).equals(account) && !isGone(name, account);
     }
 
-    /// Whether the account is known to have lost this name for good. False for an account that this node has not
-    /// received yet.
+    /// Returns whether the account has permanently lost the user name. Returns false for an account that has not
+    /// been replicated to this node yet.
     public boolean isGone(UserId name, AccountId account) {
         return !accounts.owns(name, account)
                 && (accounts.isRemoved(account) || accounts.nameOf(account).isPresent());
@@ -53,7 +53,7 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
         return accountOf(user).flatMap(accounts::realNameOf);
     }
 
-    /// The real names that are known of these users, by user name.
+    /// Returns the users' real names, keyed by user name. Users whose real name is unknown are omitted.
     public Map<String, String> realNamesOf(Stream<? extends Owner> users) {
         Map<String, String> names = new TreeMap<>();
         users.forEach(user -> realNameOf(user).ifPresent(name -> names.put(user.value(), name)));

@@ -36,7 +36,8 @@ final class LdapGroupSearch {
     /// The attributes that this search needs from the user's entry.
     static final List<String> ATTRIBUTES = List.of(MEMBER_OF, UID, PRIMARY, SID, PRIMARY_RID);
 
-    /// A provider may report 10,000 group names, and each group has two names.
+    /// Half of the 10,000 group names that a provider may report, because each group has both a short name and a
+    /// distinguished name.
     private static final int MAX_GROUPS = 5_000;
     private static final int MAX_NESTING_DEPTH = 20;
     private static final int PAGE_SIZE = 500;
@@ -81,8 +82,9 @@ final class LdapGroupSearch {
         return domain.isEmpty() ? entry : new DN(domain);
     }
 
-    /// Searches level by level. Active Directory's matching rule for nested groups is too slow in large domains, and
-    /// its `tokenGroups` attribute leaves out distribution groups.
+    /// Collects the user's groups, one nesting level at a time. Active Directory has two shortcuts, but neither is
+    /// suitable. The matching rule for nested groups is too slow in large domains, and the `tokenGroups` attribute
+    /// omits distribution groups.
     private void collectGroups(Entry person) throws LDAPException {
         List<DN> level = find(Filter.createORFilter(membershipFilters(person)));
         // Dynamic groups have no stored member list, and appear only in the user's memberOf attribute.

@@ -76,8 +76,9 @@ final class LdapPasswordCheck {
         };
     }
 
-    /// The server reports a locked account even if the password was only guessed, so the result must look like a
-    /// wrong password.
+    /// Returns the verdict for a locked account, which looks to the user like a wrong password. The LDAP server
+    /// reports the lock for any password, so a specific message would reveal the account to someone who is
+    /// guessing.
     private static Verdict locked() {
         return new Verdict.Rejected("the account is locked after too many wrong passwords");
     }

@@ -22,7 +22,7 @@ import org.carrel.domain.user.Subject;
 record LdapUserSearch(LdapSettings settings, LdapServerKind kind, LDAPConnection connection) {
     private static final int SEARCH_TIMEOUT_SECONDS = 5;
     private static final int MAX_ENTRIES = 8;
-    /// FreeIPA shows every user a second time under this entry, for old clients.
+    /// The subtree in which FreeIPA lists a duplicate of every user for old clients.
     private static final RDN COMPAT = new RDN("cn", "compat");
 
     sealed interface Found {

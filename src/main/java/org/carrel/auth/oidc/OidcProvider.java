@@ -53,8 +53,8 @@ import org.slf4j.LoggerFactory;
 /// through the browser and back-channel sign-out by the provider.
 public final class OidcProvider implements RedirectProvider {
     private static final Logger LOG = LoggerFactory.getLogger(OidcProvider.class);
-    /// This limit allows for Entra ID, which backdates new tokens by five minutes. The nonce ensures that a token
-    /// is new.
+    /// The maximum age of an ID token at sign-in. It allows for Entra ID, which backdates new tokens by five
+    /// minutes. The generous limit is safe, because the nonce already proves that a token is new.
     private static final Duration MAX_TOKEN_AGE = Duration.ofMinutes(10);
     /// If the provider's clock differs from the local clock by more than this, the user sees an error.
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(60);
@@ -104,8 +104,8 @@ public final class OidcProvider implements RedirectProvider {
         return portal;
     }
 
-    /// Tests the client credentials by requesting tokens with a made-up authorization code. A provider that accepts
-    /// the client rejects only the code.
+    /// Tests Carrel's client ID and secret by requesting tokens with a made-up authorization code. If the provider
+    /// rejects only the code, the ID and secret are correct.
     @Override
     public List<String> findProblems() {
         URI callback = new ProviderAddresses(portal, settings.id()).callback();

@@ -22,8 +22,8 @@ import java.util.Set;
 /// Fetches a provider's metadata (OpenID Connect Discovery 1.0) on first use, and caches it for one hour.
 final class ProviderDiscovery {
     private static final Duration CACHE_LIFETIME = Duration.ofHours(1);
-    /// Only asymmetric signatures are accepted. This excludes `none`, and also HMAC with the client secret, which a
-    /// public client cannot keep secret.
+    /// The accepted signature algorithms, which are all asymmetric and exclude `none`. HMAC is excluded because its
+    /// key is the client secret, which a public client cannot protect.
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
             JWSAlgorithm.RS384,

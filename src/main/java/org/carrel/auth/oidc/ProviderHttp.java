@@ -13,7 +13,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import org.carrel.base.http.client.OutboundHttp;
 
-/// Sends the SDK's requests through `OutboundHttp`, because the SDK's own client has no limits.
+/// Sends the requests of the OpenID Connect SDK through `OutboundHttp`, because the SDK's own HTTP client enforces no
+/// limits.
 record ProviderHttp(OutboundHttp http) implements HTTPRequestSender, ResourceRetriever {
 
     @Override

@@ -16,7 +16,8 @@ final class RefreshErrors {
 
     private RefreshErrors() {}
 
-    /// @param isOffline if false, the token routinely expires with the user's session at the provider
+    /// @param isOffline whether the refresh token is an offline token. Other refresh tokens routinely expire when
+    ///     the user's session at the provider ends
     static Status statusOf(TokenEndpoint.RefusedException refused, boolean isOffline) {
         String reason = String.valueOf(refused.getMessage());
         return switch (refused.code) {

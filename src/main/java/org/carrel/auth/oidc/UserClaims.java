@@ -29,8 +29,8 @@ record UserClaims(Map<String, Object> all) {
                 .filter(it -> !it.isEmpty());
     }
 
-    /// Returns the email address unless it is marked as unverified. Providers whose administrators assign the
-    /// addresses, such as Entra ID, send no `email_verified` claim.
+    /// Returns the email address unless it is marked as unverified. A missing `email_verified` claim counts as
+    /// verified. Providers such as Entra ID omit that claim, because administrators assign their addresses.
     Optional<String> trustedEmail() {
         return text("email").filter(_ -> text("email_verified").orElse("true").equalsIgnoreCase("true"));
     }

@@ -34,7 +34,8 @@ record LocalAccount(String name, int uid, Set<String> groups) {
     private static final int ENTRY_BYTES = 128;
     private static final int UID_OFFSET = 16;
     private static final int GID_OFFSET = 20;
-    /// The limit is large because a group's entry lists all its members.
+    /// The maximum buffer size for one name service entry. It is large because a group's entry lists all members of
+    /// the group.
     private static final long MAX_BUFFER_BYTES = 16 << 20;
 
     private static final int ERANGE = 34;

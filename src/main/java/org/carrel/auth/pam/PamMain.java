@@ -44,8 +44,8 @@ public final class PamMain {
     }
 
     /// @param arguments the request timeout in milliseconds, the PAM service, and optionally the directory of the
-    ///     service file. The service is fixed at startup, because the requests come from a process that has dropped
-    ///     its root privileges
+    ///     service file. Requests cannot select the service, because they come from an unprivileged process and
+    ///     this helper runs as root
     static void main(String[] arguments) throws IOException {
         PamMain main = new PamMain(
                 Files.newOutputStream(RESPONSE_PATH, StandardOpenOption.WRITE),

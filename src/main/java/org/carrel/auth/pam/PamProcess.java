@@ -30,8 +30,8 @@ public final class PamProcess implements AutoCloseable {
 
     private static final String EXIT_MARKER = "ended";
 
-    /// A shell script that keeps root privileges and starts the helper when a line arrives. The helper then reads
-    /// the following lines itself.
+    /// A shell script that keeps root privileges. When a line arrives on standard input, the script starts the PAM
+    /// helper process. The helper then reads the following lines itself.
     private static final String SUPERVISOR_SCRIPT = """
             while read -r begin; do
                 "$@" 3>&1 >&2
@@ -111,8 +111,8 @@ public final class PamProcess implements AutoCloseable {
         }
     }
 
-    /// Writes a request while holding the lock, so that concurrent requests do not interleave. The helper has a
-    /// dedicated thread for reading them.
+    /// Writes a request to the PAM helper process, which reads requests on a dedicated thread. The lock prevents
+    /// concurrent requests from interleaving.
     private synchronized String send(PamRequest request, CompletableFuture<PamResponse> response) throws IOException {
         String requestId = Long.toString(++lastRequestId);
         List<String> fields = new ArrayList<>(List.of(requestId));

@@ -21,11 +21,11 @@ import org.carrel.domain.user.Subject;
 ///
 /// Users are identified by account name, because PAM has no better identifier and local UIDs differ between machines.
 public final class PamProvider implements PasswordProvider {
-    /// This is half the limit for all concurrent sign-ins, so that users in the users file can still sign in while
-    /// PAM is slow.
+    /// PAM may use only half of Carrel's capacity for concurrent sign-ins. If PAM is slow, the other half stays
+    /// free for the users in the users file.
     private static final int MAX_CONCURRENT_SIGN_INS = 32;
-    /// An account counts as deleted only after this time, because a name service briefly finds no accounts while it
-    /// restarts.
+    /// How long a system account must be missing before it counts as deleted. A name service that is restarting
+    /// briefly reports all accounts as missing.
     private static final Duration MISSING_GRACE_PERIOD = Duration.ofMinutes(10);
 
     private final ProviderId id;

@@ -11,18 +11,19 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 
-/// Generates the IDs of new accounts.
+/// Generates the IDs of new accounts. An ID is derived from fields that earlier Carrel versions also store, so
+/// replication through an older node preserves the ID.
 ///
-/// An ID is computed from fields that earlier versions also store, so it stays the same when an older node replicates
-/// the account. A user of an identity provider gets the same ID at every gateway, so two simultaneous first sign-ins
-/// create one account. Any other ID is unique because of the random digits in the creation time.
+/// For a user of an identity provider, every gateway derives the same ID. Two simultaneous first sign-ins therefore
+/// create only one account. For other users, random digits in the creation time make the ID unique.
 public final class NewAccountIds {
     private static final int NANOS_PER_MILLI = 1_000_000;
     private static final int HASH_LENGTH = 16;
 
     private NewAccountIds() {}
 
-    /// Returns the time with a nonzero fraction of a millisecond that is derived from the salt.
+    /// Returns the creation time for a new account. The digits below the millisecond come from the salt, and are
+    /// never all zero.
     /// @param salt a value that differs between nodes
     static Instant creationTime(Instant now, int salt) {
         return now.truncatedTo(ChronoUnit.MILLIS).plusNanos(1 + Math.floorMod(salt, NANOS_PER_MILLI - 1));

@@ -24,9 +24,9 @@ import org.carrel.domain.user.UserId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Adds users whom an identity provider has authenticated to the user registry. An existing user keeps the same name in
-/// Carrel, even after a rename at the provider. A name that belongs to another user is refused, because the new user
-/// would otherwise get that user's files.
+/// Adds users to the user registry after an identity provider has authenticated them. An existing user keeps the same
+/// name in Carrel, even after a rename at the provider. A new user whose name is already taken is refused, because
+/// sharing a name would mean sharing files.
 public final class ProviderEnrolments implements Enrolments, AlertSource {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderEnrolments.class);
     private static final Enrolled.Refused NAME_TAKEN = new Enrolled.Refused(

@@ -102,8 +102,8 @@ final class ProviderUserChecks {
         else if (failures > 0) recordOutage(reason, dueUsers);
     }
 
-    /// Checks one user. Checks of the same user never overlap, because many providers end the user's session if a
-    /// refresh token is used twice.
+    /// Checks one user's status at the identity provider. Checks of the same user never overlap, because both would
+    /// send the same refresh token. Many providers sign the user out if a refresh token is used twice.
     /// @return empty if a check is already in progress, or if the user no longer belongs to this provider
     Optional<Status> check(UserId name) throws IOException, InterruptedException {
         if (!inProgress.add(name)) return Optional.empty();
@@ -134,9 +134,10 @@ final class ProviderUserChecks {
         };
     }
 
-    /// Stores the new claims and refresh token. The update is retried after a concurrent change by an
-    /// administrator, because the old refresh token may no longer be valid. The update is dropped if a concurrent
-    /// sign-in has stored newer data.
+    /// Stores the user's new claims and refresh token.
+    ///
+    /// If an administrator changes the user concurrently, the update is retried, because only the new refresh token
+    /// may still work. If a concurrent sign-in has stored newer data, the update is dropped.
     private boolean renew(RegisteredUser original, Claims claims, Optional<String> refreshToken)
             throws IOException, InterruptedException {
         Optional<RegisteredUser> user = Optional.of(original);

@@ -7,13 +7,14 @@ import java.util.Set;
 import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.domain.user.UserId;
 
-/// Decides whether a provider's ambiguous errors are about one user or about the provider.
+/// Counts an identity provider's ambiguous refusals of user lookups. The counts show whether the problem lies with one
+/// user's account or with the provider as a whole.
 final class RefusalCounts {
     /// After this many refusals in a row, the user must sign in again.
     static final int MAX_REFUSALS = 3;
 
     private final Map<UserId, Integer> counts = new HashMap<>();
-    /// The users whose first refusal came after the provider last confirmed any user.
+    /// The users whom the identity provider has begun to refuse since its last successful lookup of anyone.
     private final Set<UserId> sinceLastSuccess = new HashSet<>();
 
     /// Counts a refusal, and returns the status to act on. The status stays `Refused` while there are too few

@@ -41,8 +41,8 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     public static final int MAX_USERS = 100_000;
 
     private static final int NEARLY_FULL = MAX_USERS / 10 * 9;
-    /// The maximum length of a chain of transfers. Files and apps can be transferred again when their new owner is
-    /// removed.
+    /// The maximum number of successive transfers of a removed user's files and apps. A further transfer can occur
+    /// when the recipient is also removed.
     private static final int MAX_HAND_OVERS = 16;
 
     /// The users, keyed by account ID. Agents receive them too, because quotas and idle rules depend on groups.
@@ -50,7 +50,8 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
                     "users", RegisteredUser.class, RegisteredUser::merged, MAX_USERS)
             .readByAgentsAs(RegisteredUser::withoutSecrets)
             .validIf((id, user) -> id.equals(user.id().value()));
-    /// The generation of each name that was seen in a users file.
+    /// The account generation of each name that was seen in a users file. The generation distinguishes successive
+    /// users who have the same name.
     private static final RecordType<Integer> FILE_USERS = RecordType.of(
                     "file-users", Integer.class, Math::max, MAX_USERS)
             .readBy(NodeGroup.ALL_NODES)
@@ -70,8 +71,8 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     private final Map<Subject, Set<AccountId>> bySubject = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong version = new AtomicLong();
-    /// Guards changes to the indexes. This lock is acquired under a replicated map's lock, so its holder must not
-    /// write to any replicated map.
+    /// Guards changes to the indexes. The lock order is a replicated map's lock first, then this lock. A thread
+    /// that holds this lock must therefore not write to any replicated map.
     private final Object indexLock = new Object();
 
     /// @param account the account, or empty if the user is not allowed to sign in
@@ -99,7 +100,8 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         return Optional.ofNullable(byName.get(user)).flatMap(Entry::account);
     }
 
-    /// Returns the groups even of a disabled user, whose sessions keep running under the same rules.
+    /// Returns the user's groups, even if the user is disabled. A disabled user's sessions keep running, and the
+    /// groups' rules still apply to them.
     @Override
     public Set<String> groupsOf(Owner user) {
         return Optional.ofNullable(byName.get(user))
@@ -207,8 +209,8 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
                 names.stream().filter(name -> user(name).isEmpty()).toList());
     }
 
-    /// Records the names in the users file whenever the file changes. A name is also recorded if it stays in the
-    /// file after its registered account is removed.
+    /// Marks the names in the users file as used, now and whenever the file changes. If a registered account is
+    /// removed while its name is still in the file, the name is marked at that point.
     public void follow(UsersFile file) {
         file.onChange(() -> recordUsersOutsideRegistry(
                 file.accounts().stream().map(Account::user).toList()));
@@ -270,7 +272,8 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         return true;
     }
 
-    /// Returns the most recent removed account with this name whose files and apps have no owner.
+    /// Returns the most recently removed account that had this name. Accounts whose files and apps already have a
+    /// new owner are skipped.
     Optional<AccountId> lastAbandoned(UserId name) {
         return Stream.concat(
                         user(name).map(RegisteredUser::id).stream(),
@@ -346,8 +349,10 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         listeners.forEach(Runnable::run);
     }
 
-    /// Returns the user's account with its stamp. The stamp binds a sign-in to this specific account, because each
-    /// password hash has a random salt. Earlier versions compute the same stamp.
+    /// Builds the user's `Account`, with the same stamp that earlier Carrel versions compute.
+    ///
+    /// The stamp keeps a sign-in from being valid for a later account with the same name. Even the same password
+    /// gives a different stamp, because each password hash has a random salt.
     static Account account(RegisteredUser user) {
         String credential = user.subject()
                 .map(subject -> user.generation() + " " + subject.provider() + " " + subject.id())

@@ -143,8 +143,9 @@ public final class UserService {
         return Stream.concat(proxies.stream(), oidcProviders.stream()).collect(Collectors.toSet());
     }
 
-    /// Returns true if a password must not sign this user in, because that would bypass the provider's rules (ADR
-    /// 61). This also applies if the provider is missing from this node's settings.
+    /// Returns whether the user must sign in at an identity provider. Signing in with a Carrel password would
+    /// bypass the provider's rules (ADR 61). The requirement holds even if this node's settings do not list the
+    /// provider.
     public boolean mustSignInAtProvider(UserId name) {
         return providerOf(name).filter(provider -> !proxies.contains(provider)).isPresent();
     }
@@ -195,8 +196,8 @@ public final class UserService {
         return outcome;
     }
 
-    /// Removes the account of a user who is no longer in the users file. Deleting the line alone does not remove
-    /// the account, because the line may be added again.
+    /// Removes the account of a user whose line was deleted from the users file. The account outlives the line,
+    /// because an administrator may add the line again.
     private Outcome removeFormerFileUser(UserId name) throws IOException, InterruptedException {
         if (!(remoteNames.check(name) instanceof Availability.Free)) return new Outcome.Unknown();
         RegisteredUser removed = registry.fromUsersFile(name).with(Administered.NEW.remove());

@@ -51,7 +51,7 @@ public interface Audit {
         NODE_DRAIN,
         /// The number of replicas of a service was set.
         SERVICE_LAUNCH,
-        /// The process that served a front's connection was terminated.
+        /// The process that served a connection to a TCP front was terminated.
         CONNECTION_END,
         /// A node's metadata was changed.
         NODE_METADATA,
@@ -114,8 +114,8 @@ public interface Audit {
             return new Entry(what, who, outcome, longer);
         }
 
-        /// Returns a copy with the client's address and the request ID, under which the ordinary log has more
-        /// details.
+        /// Returns a copy of this entry with the client's address and the request ID added. The request ID
+        /// leads to more details in Carrel's ordinary log.
         public Entry withRequest(RequestHead head) {
             return with("from", head.remote().getHostAddress()).with("request", head.id());
         }

@@ -7,7 +7,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.Map;
 
-/// An entry read from an audit log, which a newer version of Carrel may have written.
+/// An entry that was read from an audit log. The entry may come from a newer version of Carrel.
 /// @param what the event type, in the text form of `Audit.EventType`
 /// @param who the actor, or an empty string if unknown
 public record AuditLine(Mark mark, String what, String who, String outcome, Map<String, String> more) {

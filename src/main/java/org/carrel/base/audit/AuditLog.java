@@ -21,9 +21,8 @@ import org.slf4j.LoggerFactory;
 /// Writes audit entries to `audit.jsonl`, with one JSON object per line. A background thread does the writing, so
 /// callers never block.
 ///
-/// Entries usually reach the disk within milliseconds, with one `fsync` per batch. A crash of the process or machine
-/// loses only the entries from that interval. If the disk is full or more than `MAX_QUEUED` entries are queued, entries
-/// go to the application log instead and are counted as lost.
+/// Each batch ends with an `fsync`, so a crash usually loses only the entries of the last few milliseconds. If the disk
+/// or the queue is full, entries go to the application log instead and are counted as lost.
 public final class AuditLog implements Audit, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
     static final int MAX_QUEUED = 10_000;

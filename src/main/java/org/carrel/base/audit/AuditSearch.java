@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.base.json.Json;
 
-/// Searches the audit log files while they may still be written. Invalid lines, such as those left by a crash, are
+/// Searches the audit log files, even while they are being written. Invalid lines, such as those left by a crash, are
 /// ignored.
 ///
-/// All files are read, because the clock may have been set back. This is cheap because the newest lines are read first,
-/// and most other lines are ruled out by text comparison without being parsed.
+/// If the clock was set back, entries are out of order, so the search must read every file. It reads the newest lines
+/// first. A cheap text comparison then rules out most other lines without parsing them.
 final class AuditSearch {
     /// The prefix of every line that `AuditLog` writes.
     private static final String LINE_PREFIX = "{\"time\":\"";
@@ -33,7 +33,8 @@ final class AuditSearch {
     private final Optional<String> user;
     private final List<String> eventTypes;
     private final NavigableMap<Mark, AuditLine> newest = new TreeMap<>();
-    /// This field and `earliest` bound the time range as line prefixes, which sort in time order.
+    /// The end of the searched time range, formatted like the start of a log line. Such strings sort in time order.
+    /// `earliest` has the same format.
     private final String latest;
 
     private String earliest;

@@ -52,8 +52,8 @@ public final class CaFile {
         }
     }
 
-    /// Loads the client certificate configured in `javax.net.ssl.keyStore`, which Java's default context would also
-    /// send.
+    /// Loads the client certificate from the key store in `javax.net.ssl.keyStore`, as Java's default SSL context
+    /// does.
     private static KeyManager[] clientKeys() throws GeneralSecurityException, IOException {
         Path file = Path.of(System.getProperty("javax.net.ssl.keyStore", ""));
         if (!Files.isRegularFile(file)) return new KeyManager[0];
@@ -73,9 +73,9 @@ public final class CaFile {
         }
     }
 
-    /// Returns trust managers for both Java's trust store and the operating system's bundle. Many Java runtimes,
-    /// including the one in Carrel's packages, ignore that bundle. If `javax.net.ssl.trustStore` is set, only that
-    /// trust store is used.
+    /// Returns trust managers for both Java's trust store and the operating system's CA bundle. By default, many
+    /// Java runtimes ignore that bundle, including the runtime in Carrel's packages. If `javax.net.ssl.trustStore`
+    /// is set, only the store that it names is used.
     public static TrustManager[] ofMachine() {
         List<Path> bundles = System.getProperty("javax.net.ssl.trustStore") == null ? SYSTEM_BUNDLES : List.of();
         List<Long> modified =

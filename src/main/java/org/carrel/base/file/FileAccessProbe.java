@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Checks whether a system user can read a file, and finds what prevents it. The check runs as that user, so
-/// permissions, ACLs and mount options all apply. Supplementary groups are ignored, because Carrel drops them together
-/// with root.
+/// Checks whether a system user can read a file, and if not, finds the cause. The check runs as that user, so
+/// permissions, ACLs and mount options all apply. The user's supplementary groups are ignored, because Carrel runs
+/// without them after it drops root privileges.
 public record FileAccessProbe(int uid, int gid) {
     private static final Path PROC_SELF = Path.of("/proc/self");
     private static final int TIMEOUT_SECONDS = 10;

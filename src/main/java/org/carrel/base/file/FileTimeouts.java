@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Runs file operations with a timeout, for storage that may hang, such as an unreachable file server.
 ///
-/// A call that hangs in the kernel cannot be interrupted, and on a virtual thread it would block a carrier thread. Each
-/// operation therefore runs on its own platform thread, with one operation per path at a time.
+/// A call that hangs in the kernel cannot be interrupted, and would block the carrier of a virtual thread. Each
+/// operation therefore runs on its own platform thread.
 ///
-/// The timeout counts from the start of the operation that is blocking the path, so later callers fail quickly. The
-/// path becomes usable again when the storage responds.
+/// Operations on the same path run one at a time. A waiting caller's timeout counts from the start of the running
+/// operation, so calls on a hung path fail quickly. The path becomes usable again when the storage responds.
 public final class FileTimeouts {
     /// An operation that takes longer than this is considered hung. An active, healthy disk is never this slow.
     public static final Duration HANG_THRESHOLD = Duration.ofSeconds(5);

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /// Prevents two processes from using the same directory. The kernel releases the lock when its holder exits.
 ///
-/// On a read-only disk, only a shared lock is possible. A shared lock does not exclude later processes, but it is
-/// refused while an earlier process holds the exclusive lock.
+/// On a read-only disk, only a shared lock is possible. Such a lock still detects a process that already holds the
+/// exclusive lock. It does not keep out processes that start later.
 public final class LockFile {
     private LockFile() {}
 

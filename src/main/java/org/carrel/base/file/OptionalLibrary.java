@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Loads JAR files that only some settings need. They are stored in a separate directory, such as `lib/ec2`, which is
-/// not on the class path. They are opened on demand, so other installations do not load them at startup.
+/// Loads libraries that only some configurations need. Each library has its own directory outside the class path, such
+/// as `lib/ec2`. An installation that does not use a library never opens its JAR files.
 public final class OptionalLibrary {
     private static final Map<String, ClassLoader> OPENED = new HashMap<>();
 
@@ -51,8 +51,9 @@ public final class OptionalLibrary {
         return loader;
     }
 
-    /// Defines the plug-in's classes itself, so that they can see the JAR files. All other classes are delegated to
-    /// the parent loader first.
+    /// A class loader for an optional library and its plug-in, the Carrel package that uses the library. This
+    /// loader defines the plug-in's classes itself, so that they can see the library. For all other classes, it
+    /// asks the parent loader first.
     private static final class PlugInLoader extends URLClassLoader {
         private final String plugIn;
 

@@ -15,8 +15,8 @@ import java.util.Set;
 public final class WriteFault {
     private WriteFault() {}
 
-    /// Returns whether the disk caused the failure, rather than the permissions or the path. The JDK has exception
-    /// subclasses for those causes, but none for disk problems.
+    /// Returns whether the disk caused the failure. The JDK reports permission and path errors with specific
+    /// subclasses, so a plain `IOException` or `FileSystemException` counts as a disk fault.
     public static boolean isDiskFault(IOException failed) {
         return failed.getClass() == FileSystemException.class || failed.getClass() == IOException.class;
     }
@@ -28,7 +28,7 @@ public final class WriteFault {
                 : String.valueOf(failed.getMessage());
     }
 
-    /// Creates the error for the user who requested the change.
+    /// Creates the exception that tells a user that a change could not be saved.
     /// @param what the start of the message, which says what failed
     public static UncheckedIOException toUserError(String what, IOException disk) {
         return new UncheckedIOException(

@@ -49,8 +49,9 @@ public interface Request {
                 direct && networks.stream().anyMatch(network -> network.contains(remote.getAddress())));
     }
 
-    /// Returns whether the request has no proxy headers. The address of a forwarded request is not trusted, because
-    /// all clients behind an undeclared proxy share one address.
+    /// Returns whether the request has no proxy headers, such as `X-Forwarded-For`. Access rules trust a client's
+    /// address only in that case. Behind a proxy that is not in the settings, all clients would appear to have the
+    /// proxy's address.
     private static boolean isDirect(RequestHead head) {
         return Stream.of("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
                 .allMatch(name -> head.header(name).isEmpty());

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
-/// The request line and headers of a request. The listener has checked that they are well-formed and have exactly one
-/// known `SimulatedHost`.
+/// The request line and headers of a request. The listener has checked that they are well-formed, and that exactly one
+/// `Host` header names a known host.
 public interface RequestHead {
     /// Returns the method in upper case, such as `GET`.
     String method();

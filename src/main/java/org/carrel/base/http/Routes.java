@@ -10,9 +10,9 @@ import org.carrel.domain.access.Denial;
 import org.carrel.domain.machine.AddressRange;
 
 /// A table of routes, each with its access rule. A route's handler runs only after `AccessPolicy` has allowed the
-/// request. The first path pattern that matches is used, so specific patterns come before general ones.
+/// request. The first matching path pattern is used, so list specific patterns before general ones.
 /// @param refuser converts a denial to the response that the clients of these routes expect
-/// @param networks the listed networks, for rules that accept them instead of a credential
+/// @param networks the networks from which some rules admit clients without a credential
 public record Routes(List<Row> rows, Refuser refuser, List<AddressRange> networks) {
     public static final String READ = "GET, HEAD";
     public static final String ANY_METHOD = "*";

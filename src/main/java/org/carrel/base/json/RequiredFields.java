@@ -5,10 +5,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Makes [Json] reject a record if a component is missing or null, unless that component is `@Nullable` or primitive.
-/// On a class that is not a record, the annotation applies to the records that the class declares.
+/// Makes [Json] reject a record that has a missing or null component. `@Nullable` and primitive components are exempt.
+/// On a class that is not a record, the annotation applies to the nested records.
 ///
-/// A component that is added to a released message must be `@Nullable`, because earlier versions do not send it.
+/// If you add a component to a message that has already been released, make it `@Nullable`. Earlier Carrel versions do
+/// not send it.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface RequiredFields {}

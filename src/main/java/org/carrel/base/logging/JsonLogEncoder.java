@@ -11,10 +11,9 @@ import java.util.Map;
 import org.carrel.base.json.Json;
 
 /// Encodes each log event as one line of JSON for log collectors, for example
-/// `{"time":…,"level":…,"logger":…,"message":…,"event":"session started","session":"…","took_ms":12}`.
-///
-/// The fields come from the message template, so one log statement serves both formats. Each `name={}` becomes a field,
-/// and the text before the first field becomes the event.
+/// `{"time":…,"level":…,"logger":…,"message":…,"event":"session started","session":"…","took_ms":12}`.\n\nEach
+/// `name={}` in the message template becomes a field. The text before the first field becomes `event`. One log
+/// statement therefore serves both text and JSON logs.
 final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     private static final String PLACEHOLDER = "={}";
 

@@ -54,7 +54,7 @@ public final class Logging {
 
     /// Redirects the log to a file, so that the terminal shows only user-facing output and errors. `System.err` is
     /// also redirected, because it carries the privileged starter's log.
-    /// @param file the log file, which is appended to, or replaced if it exceeds 10 MiB
+    /// @param file the file to append to. If it already exceeds 10 MiB, it is deleted first
     public static void redirectToFile(Path file) throws IOException {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
         if (Files.exists(file) && Files.size(file) > MAX_FILE_BYTES) Files.delete(file);

@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
-/// Logs Pekko's warning about a delayed heartbeat as INFO while this process is starting. Pekko runs on one thread,
-/// which then also loads its classes and makes its first TLS handshakes. Later, a delay means overload and is a
-/// warning.
+/// Downgrades Pekko's warning about a delayed heartbeat to INFO while this process starts. Delays are normal during
+/// startup, because Pekko's only thread is busy loading classes and making the first TLS handshakes. After startup, a
+/// delay indicates overload and stays a warning.
 final class StartupHeartbeatLogFilter extends TurboFilter {
     static final Duration STARTUP = Duration.ofMinutes(2);
     private static final String DELAYED = "Scheduled sending of heartbeat was delayed";

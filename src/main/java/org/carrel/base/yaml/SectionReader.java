@@ -25,7 +25,8 @@ public final class SectionReader {
     private final SettingsReport.Collector findings;
     private final Set<String> known = new LinkedHashSet<>();
 
-    /// The core and a feature may read the same subsection, and must then share its known keys.
+    /// One cached reader for each subsection. Carrel's core and a feature may read the same subsection. With
+    /// separate readers, each would report the other's keys as unknown.
     private final Map<String, Optional<SectionReader>> subsections = new LinkedHashMap<>();
 
     /// @param path the dotted path of the section, or an empty string for the top level
@@ -99,7 +100,8 @@ public final class SectionReader {
         return file;
     }
 
-    /// Reads a path that backups omit or collect separately, such as a socket.
+    /// Reads a path without recording it for backups. Use this method for a socket, or for files that backups
+    /// collect in another way.
     public Optional<Path> location(String key, Path base) {
         return value(key, text -> absolute(base, text));
     }

@@ -89,7 +89,7 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
 
     /// Collects findings while a configuration is read. This class is not thread-safe.
     public static final class Collector {
-        /// Further findings are dropped to keep the report readable.
+        /// Findings beyond this limit are dropped to keep the report readable.
         private static final int MAX_FINDINGS = 100;
 
         private final List<Finding> findings = new ArrayList<>();

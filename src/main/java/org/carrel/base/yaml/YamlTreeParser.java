@@ -34,11 +34,11 @@ import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.events.SequenceStartEvent;
 
-/// Parses YAML into a [SettingsTree]. It works on the parser's events, so that every value keeps its line number and a
-/// file can never instantiate a class.
+/// Parses YAML into a [SettingsTree]. The tree is built from the YAML library's low-level events, which carry line
+/// numbers and never instantiate a class.
 ///
-/// A file is limited to 1 MiB, 20,000 values and 12 levels of nesting. Nested aliases cannot expand exponentially,
-/// because an alias shares its target instead of copying it, and readers visit only known settings.
+/// A file is limited to 1 MiB, 20,000 values and 12 levels of nesting. Nested aliases cannot expand exponentially: an
+/// alias shares its target instead of copying it, and Carrel traverses only the settings that it knows.
 public final class YamlTreeParser {
     public static final int MAX_BYTES = 1 << 20;
     private static final int MAX_VALUES = 20_000;
@@ -224,8 +224,9 @@ public final class YamlTreeParser {
         return new Fields(where, values, positions);
     }
 
-    /// Applies a merge key by adding the entries that are not yet present. The value is a section, or a list of
-    /// sections in which earlier ones take precedence (yaml.org/type/merge.html).
+    /// Applies a YAML merge key (`<<`): copies entries from `other` to `values`, except for keys that are already
+    /// present. If `other` is a list of sections, earlier sections take precedence. Source:
+    /// yaml.org/type/merge.html.
     private void merge(SettingsTree other, Map<String, SettingsTree> values, Map<String, SourcePosition> positions)
             throws FatalSyntaxException {
         switch (other) {

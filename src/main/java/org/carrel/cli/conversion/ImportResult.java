@@ -17,8 +17,8 @@ import org.carrel.domain.user.UserId;
 /// @param people the users who could sign in to the other system
 /// @param notes advice about everything that was not imported or that behaves differently in Carrel
 public record ImportResult(String settings, int apps, List<Person> people, List<Note> notes) {
-    /// The memory in bytes to reserve for a session if the other system reserved none. An R process rarely uses
-    /// less.
+    /// The memory in bytes to reserve for a session if the imported configuration specifies none. An R process
+    /// rarely uses less.
     public static final long DEFAULT_RESERVED_MEMORY = 100L << 20;
 
     public ImportResult {

@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 
 /// Writes the result of an import, either to standard output or to a settings file with a users file next to it.
 public final class ImportTarget {
-    /// Makes the users file readable by its group. At the next start, the file is assigned to the group that Carrel
-    /// runs as.
+    /// The permissions of a new users file, which let the file's group read it. When Carrel next starts, it assigns
+    /// the file to its own group.
     private static final FileAttribute<?> GROUP_READABLE = FileModes.of("rw-r-----");
 
     @Option(

@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.cluster.store.Cursor;
 
-/// Encodes a cursor as text, for calls in which an earlier version sends back an opaque value from the previous
-/// response.
+/// Encodes a cursor of the replicated store as text for nodes that run an earlier Carrel version. Such a node treats
+/// the text as opaque, and sends it back with its next request.
 public final class CursorText {
     private static final Pattern SHAPE = Pattern.compile("(.*):([0-9]{1,18})");
 

@@ -33,8 +33,10 @@ public final class LegacyBridge implements AutoCloseable {
         calls.addAll(state.calls());
     }
 
-    /// Moves the imported files away, and keeps the earlier versions from starting. Call this when the upgrade can no
-    /// longer fail, before the first user is served. If the disk is full, it is retried in the background.
+    /// Archives the imported files, and prevents earlier Carrel versions from starting with this state directory.
+    /// If the disk is full, a background thread keeps retrying.
+    ///
+    /// Call this method once the upgrade can no longer fail, and before the node serves users.
     public void retireFiles(ReplicatedStore store) {
         if (tryToRetire(store)) return;
         log.error("could not finish converting the state directory to the new format (Carrel will"
@@ -56,7 +58,8 @@ public final class LegacyBridge implements AutoCloseable {
         }
     }
 
-    /// Whether a Carrel of this version, as `--version` prints it, would be unable to read the state directory.
+    /// Returns whether a Carrel version is too old to read the current format of the state directory.
+    /// @param version the version as `--version` prints it
     public static boolean predatesStore(String version) {
         return version.matches("0\\.[12]\\..*");
     }

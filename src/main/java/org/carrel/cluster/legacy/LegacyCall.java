@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeId;
 
-/// A call in the peer protocol of earlier versions. Its entry in `remote.NodeCalls` defines which roles may use it.
+/// A call in the peer protocol of earlier Carrel versions. The `NodeCall` with the same path defines which node roles
+/// may make the call.
 public interface LegacyCall<Q, A> {
     String path();
 
@@ -20,8 +21,8 @@ public interface LegacyCall<Q, A> {
     /// @return empty if this node never makes the call
     Optional<Poll<Q, A>> poll();
 
-    /// Returns whether this node needs a first response before it serves users. If so, the first request must not
-    /// be a long poll.
+    /// Returns whether this node must receive a response to this call before it serves users. If so, the first
+    /// request must not be a long poll.
     default boolean isNeededToServe() {
         return false;
     }

@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Imports and exchanges tokens and sign-outs in formats 1 and 2, which use the files `auth/tokens` and `auth/revoked`
-/// and the call `/v1/proofs`.
+/// Imports tokens and sign-outs from earlier Carrel versions, and exchanges them with older nodes. The old formats 1
+/// and 2 use the files `auth/tokens` and `auth/revoked` and the call `/v1/proofs`.
 ///
-/// Those formats encode two other kinds of record. A sign-out from all browsers is stored as an ended sign-in with a
-/// special ID. Revoked invitation links are stored as a revoked token of the user `nobody`.
+/// Those formats store a sign-out from all browsers as an ended sign-in with a special ID. They store revoked
+/// invitation links as a revoked token of the user `nobody`.
 public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCursor, LegacyCredentials.Response> {
     public static final String PATH = "/v1/proofs";
 
@@ -54,10 +54,12 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
     private static final int FULL_RESPONSE = 1_000;
     private static final int MAX_RECORDS_PER_RESPONSE = FULL_RESPONSE / 2;
     private static final String CUTOFF = "*";
-    /// The capture groups are the user, the epoch second and the sign-in that stays valid.
+    /// Matches the legacy ID of a sign-out from all browsers. It captures the user, the epoch second, and the
+    /// sign-in that stays valid.
     private static final Pattern USER_SIGN_OUT =
             Pattern.compile("all-([A-Za-z0-9_-]{21})-([0-9]{1,11})-((?:[A-Za-z0-9_-]{21})?)");
-    /// The capture groups are the user group and the serial number.
+    /// Matches the legacy token digest that represents revoked invitation links. It captures the user group and the
+    /// links' serial number.
     private static final Pattern INVITATIONS = Pattern.compile("invitations-([A-Za-z0-9_-]{17})-([0-9]{1,18})");
 
     private final ReplicatedStore store;
@@ -244,8 +246,9 @@ public final class LegacyCredentials implements LegacyState, LegacyCall<LegacyCu
                 caller.me().value(), batch.next().run(), batch.next().position(), facts, ended, cutoff, changedTokens);
     }
 
-    /// Ensures that the tokens of removed accounts are revoked explicitly. This is needed because older nodes look
-    /// up a token's owner by name, and because the tokens that they created have no account ID.
+    /// Revokes the tokens of removed accounts, now and whenever accounts change. Older nodes identify a token's
+    /// owner only by name, and store no account ID in their tokens. Without a revocation, a token could pass to a
+    /// new user with the same name.
     private synchronized void watchAccounts() {
         if (checkedAccountsVersion < 0)
             accounts.onChange(() -> Thread.ofVirtual().start(this::revokeOrphanedTokens));

@@ -4,7 +4,8 @@ import java.time.Duration;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.store.Cursor;
 
-/// A format 2 request for the changes after a position.
+/// Asks another node for its changes after a given position, in the peer protocol of earlier Carrel versions (format
+/// 2).
 @RequiredFields
 public record LegacyCursor(String run, long position, long waitMillis) {
     static final LegacyCursor START = new LegacyCursor("", 0, 0);

@@ -22,9 +22,9 @@ import org.carrel.domain.quota.Grant;
 import org.carrel.domain.quota.GrantRecord;
 import org.carrel.domain.user.UserId;
 
-/// Synchronizes quota grants with earlier versions, which store each grant as the metadata entry `grant.ID` with the
-/// value `USER TIME SESSIONS UNTIL BY`. Those versions revoke a grant by removing its entry from every node that has
-/// it.
+/// Synchronizes quota grants with nodes that run an earlier Carrel version. Those nodes store each grant in node
+/// metadata, with the key `grant.ID` and the value `USER TIME SESSIONS UNTIL BY`. They revoke a grant by deleting its
+/// entry on all nodes.
 public final class LegacyGrants implements LegacyMetadata.Part {
     private static final String PREFIX = "grant.";
 

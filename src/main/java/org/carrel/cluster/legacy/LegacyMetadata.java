@@ -14,11 +14,11 @@ import org.carrel.domain.node.Metadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Periodically reconciles the store with the node metadata in which earlier versions keep quota grants and pool
-/// overrides. Those versions write an entry on the node that received the request, and spread it by gossip.
+/// Keeps the replicated store in sync with the quota grants and pool overrides of earlier Carrel versions. Those
+/// versions save each change in the metadata of the node that handled it, and spread the metadata by gossip.
 ///
-/// This node's own metadata is imported at startup. Other nodes' metadata is read, and local entries are added, only
-/// while the cluster has nodes of an earlier version. This class runs only on gateways.
+/// This class runs only on gateways. At startup, it imports this node's own metadata. While the cluster contains older
+/// nodes, it also reads the other gateways' metadata and publishes entries for the older nodes.
 public final class LegacyMetadata implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(LegacyMetadata.class);
@@ -27,8 +27,8 @@ public final class LegacyMetadata implements AutoCloseable {
 
     /// One kind of entry in the metadata.
     public interface Part {
-        /// @param others the metadata of the other gateways; empty unless the cluster is mixed
-        /// @param mixed  whether there are nodes of an earlier version
+        /// @param others the metadata of the other gateways; empty if `mixed` is false
+        /// @param mixed whether the cluster contains nodes of an earlier Carrel version
         void reconcile(Map<OtherNode, Metadata> others, boolean mixed) throws IOException, InterruptedException;
     }
 

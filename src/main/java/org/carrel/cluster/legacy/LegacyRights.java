@@ -12,25 +12,27 @@ import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
 
-/// Translates between the store's mergeable fields and the records of earlier versions, in which a group of fields has
-/// one revision and the highest revision wins.
+/// Translates between the replicated store and the records of earlier Carrel versions. The store merges field by field.
+/// An old record instead has one revision number for a group of fields, and the highest revision wins.
 ///
-/// On import, all older nodes count as one writer whose counters are derived from the revision. Nodes that import
-/// different revisions of a record therefore converge on the latest one.
+/// On import, all older nodes count as a single writer, whose change counters are derived from the revision. If nodes
+/// import different revisions of a record, the latest revision therefore wins the merge.
 ///
-/// On export, the revision is a stored offset plus the number of changes that upgraded nodes have made. It increases
-/// with every change and merge, so older nodes accept the record.
+/// On export, the revision is a stored offset plus the count of changes by upgraded nodes. Every change and merge
+/// raises the revision, so older nodes accept the record as newer.
 public final class LegacyRights {
     private LegacyRights() {}
 
-    /// @param sawRevoked whether the sender's previous message showed the right as revoked. Only then is it certain
-    ///                   that the sender has granted it again, and has not just missed a revocation.
+    /// Merges a right that an older node has sent into the locally known right.
+    /// @param sawRevoked whether that node's previous message showed the right as revoked. If so, a right that is
+    ///     now in force was granted again. Otherwise the node may just have missed the revocation
     public static Right imported(Right known, long revision, boolean inForce, boolean sawRevoked) {
         Right merged = known.merged(new LegacyRevision(revision).right(inForce));
         return inForce && sawRevoked ? merged.grant() : merged;
     }
 
-    /// @param previous the members in the sender's previous message; pass `inForce` again if there was none
+    /// Merges a set of named rights, such as a user's groups, that an older node has sent.
+    /// @param previous the names in that node's previous message. For its first message, pass `inForce` again
     public static Rights imported(Rights known, long revision, Set<String> inForce, Set<String> previous) {
         Set<String> names = new HashSet<>(known.members().keySet());
         names.addAll(inForce);
@@ -42,15 +44,16 @@ public final class LegacyRights {
         return known.merged(new Rights(members, others));
     }
 
-    /// Imports a value. It replaces the local value, and on other nodes it replaces every value with a lower
-    /// revision.
+    /// Imports a value from an earlier Carrel version. On this node, the imported value always wins. On other
+    /// nodes, it wins over values with a lower revision.
     /// @param value must have the same `hashCode` on every node, as strings and records of strings do
     static <T> Latest<T> imported(Latest<T> known, long revision, T value) {
         return known.setAbove(revision - 1, value, writerOf(value));
     }
 
-    /// Like [#imported(Latest, long, Object)], but an unchanged value takes the revision too. The sender may have
-    /// changed the value and changed it back, and another node may yet import the value in between.
+    /// Like [#imported(Latest, long, Object)], but records the revision even if the value is unchanged. The sender
+    /// may have changed the value from A to B and back to A. If another node imports B, then A needs the higher
+    /// revision to win.
     public static <T> Latest<T> confirmed(Latest<T> known, long revision, T value) {
         return imported(known, revision, value).merged(new Latest<>(revision, writerOf(value), value));
     }

@@ -9,8 +9,9 @@ public interface LegacyState {
     /// The files or directories of the earlier versions, relative to the state directory. They need not exist.
     List<Path> files();
 
-    /// Merges the files into the store without changing them. This is repeated at every start until an upgrade has
-    /// succeeded, and the earlier version may have changed the files in between.
+    /// Merges the old files into the replicated store, and leaves the files unchanged. Until an upgrade succeeds,
+    /// Carrel repeats the import at every startup. The earlier Carrel version may have modified the files between
+    /// two imports.
     /// @param stateDirectory contains the [#files]
     void importFiles(Path stateDirectory) throws IOException;
 

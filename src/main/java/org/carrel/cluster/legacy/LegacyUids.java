@@ -9,17 +9,18 @@ import org.carrel.domain.user.UserId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reserves the user names to which an earlier version assigned a uid, so that a new user does not inherit the home of
-/// a user who was removed from the users file. `LegacyHomes` alone is not enough, because it does not cover shared
-/// homes or directories without a recorded location.
+/// Marks a user name as used if an earlier Carrel version assigned a UID to it. Otherwise a new user could inherit the
+/// home directory of someone who was removed from the users file.
 ///
-/// System accounts have no assigned uid, so their homes are not affected.
+/// This class complements `LegacyHomes`, which misses shared homes and homes without a recorded location. It does not
+/// affect system accounts, because Carrel assigns them no UID.
 public record LegacyUids(Accounts accounts) implements LegacyState {
     private static final Logger log = LoggerFactory.getLogger(LegacyUids.class);
-    /// The local uid files. With shared homes, the node's own copy is read, because the file server may hang.
+    /// The files in the state directory that list the assigned UIDs. If homes are on a file server, the import
+    /// reads this node's local copy of the list, because the server may hang.
     private static final List<String> FILES = List.of("uids", "uids-copy");
-    /// If this file exists, Carrel has run with this state directory before. The import must therefore run before
-    /// the ledger is opened.
+    /// The usage ledger, whose presence shows that Carrel has used this state directory before. Opening the ledger
+    /// creates the file, so the UID import must run first.
     private static final Path LEDGER = Path.of("ledger", "ledger.db");
 
     /// Returns no files to archive, because the uid files are still in use.

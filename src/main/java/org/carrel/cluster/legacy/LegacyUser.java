@@ -21,7 +21,8 @@ import org.carrel.domain.user.Subject;
 import org.carrel.domain.user.UserId;
 import org.jspecify.annotations.Nullable;
 
-/// A registered user as format 2 stores and sends it. Each of its two parts has one revision.
+/// A registered user as earlier Carrel versions store and send it (format 2). The parts `provided` and `administered`
+/// each have their own revision number.
 public record LegacyUser(
         String user,
         int generation,
@@ -31,8 +32,8 @@ public record LegacyUser(
         @Nullable ProvidedPart provided,
         AdministeredPart administered,
         Instant seen) {
-    /// The change count of a removed user. A removal discards the fields whose changes are counted, but must still
-    /// have the highest revision.
+    /// The change count from which a removed user's revision is computed. A removal must have the highest revision,
+    /// but it erases the fields that hold the real count.
     private static final long CHANGES_OF_REMOVAL = 1L << 40;
 
     public record ProvidedPart(
@@ -134,8 +135,8 @@ public record LegacyUser(
         if (!isFirst && (part.revision < ours.revision || part.equals(ours)))
             return state == State.REMOVED ? known.remove() : known;
         long at = part.revision;
-        // The sender may be passing on a record of another old node that missed a revocation. Such a record differs
-        // from the previous one in two ways: the revocation, and the change that was made at that node.
+        // The sender may be relaying a record from another older node that missed a revocation. Such a record has two
+        // differences from the previous one: the missing revocation, and that node's own edit.
         boolean isSingleEdit = part.differencesFrom(previous) == 1;
         Administered next = new Administered(
                 known.removed() || state == State.REMOVED,
@@ -163,8 +164,8 @@ public record LegacyUser(
                 offset(at, result.revision, result.at(at).equals(part)));
     }
 
-    /// Computes the revision offset. If the merged result differs from the received record, it gets a higher
-    /// revision, so that the sender adopts it.
+    /// Computes the offset that turns a change count into a legacy revision number. If merging changed the received
+    /// record, the revision increases by one. The older node that sent the record then adopts the merged version.
     private static long offset(long received, long changes, boolean isSame) {
         return received - changes + (isSame ? 0 : 1);
     }

@@ -22,8 +22,8 @@ import org.carrel.domain.user.RegisteredUser;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Imports and exchanges the user registry in format 2, which uses a file with one JSON line per change and the call
-/// `/v1/users`.
+/// Imports the user registry from earlier Carrel versions, and exchanges it with older nodes through the call
+/// `/v1/users`. The old file (format 2) has one JSON line per change.
 public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, LegacyUsers.Response> {
     public static final String PATH = "/v1/users";
 
@@ -82,7 +82,8 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
         return true;
     }
 
-    /// Format 2 has one record for each name, so only the account that has the name is sent.
+    /// Sends the changed users to an older node. That node stores one record per user name, so it receives only the
+    /// current account for each name.
     @Override
     public Response handle(Caller caller, LegacyCursor request) throws InterruptedException {
         store.acknowledge(caller.node(), List.of(users), request.cursor());
@@ -136,8 +137,9 @@ public final class LegacyUsers implements LegacyState, LegacyCall<LegacyCursor, 
         }
     }
 
-    /// Returns the earlier accounts with the same names, marked as removed. Format 2 drops a removed user's record
-    /// when the name is reused.
+    /// Finds the accounts whose names the received users have taken over, and returns them marked as removed. An
+    /// older node may never report these removals, because it drops a removed user's record when the name is
+    /// reused.
     private Map<String, RegisteredUser> replacedAccounts(Map<String, RegisteredUser> received) {
         Map<String, RegisteredUser> removed = new HashMap<>();
         for (RegisteredUser user : received.values())

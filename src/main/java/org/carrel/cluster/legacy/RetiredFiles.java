@@ -28,7 +28,8 @@ public final class RetiredFiles {
 
     private RetiredFiles() {}
 
-    /// Whether this is a file with an earlier version's data, and not the notice.
+    /// Returns whether the file contains data from an earlier Carrel version. Returns false if the file is missing
+    /// or contains only `NOTICE`.
     static boolean hasData(Path file) throws IOException {
         return Files.isRegularFile(file)
                 && !(Files.size(file) == NOTICE.length && Arrays.equals(Files.readAllBytes(file), NOTICE));
@@ -39,8 +40,10 @@ public final class RetiredFiles {
         return Files.isRegularFile(file) && !hasData(file);
     }
 
-    /// Archives the files. This is safe to repeat after a crash. The notices are written first, so an earlier
-    /// version never starts with only some of its files.
+    /// Archives the files of an earlier Carrel version. This is safe to repeat after a crash.
+    ///
+    /// The first step writes `NOTICE`, which prevents the earlier version from starting. That version therefore
+    /// never runs with some of its files missing.
     /// @param files paths relative to the state directory
     public static void retire(Path stateDirectory, List<Path> files) throws IOException {
         for (Path marked : MARKED) {
@@ -54,7 +57,7 @@ public final class RetiredFiles {
                 Files.move(stateDirectory.resolve(other), freeArchivePath(stateDirectory, other));
     }
 
-    /// Deletes one file from every retired copy of a directory.
+    /// Deletes one file from every archived copy of a directory.
     /// @param directory relative to the state directory
     public static void erase(Path stateDirectory, Path directory, String file) throws IOException {
         Path first = stateDirectory.resolve(ARCHIVE).resolve(directory);

@@ -12,7 +12,8 @@ import org.carrel.cluster.store.ReadOnlyDisk;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.user.RegisteredUser;
 
-/// Reads the user registry of a state directory in any format. Nothing is written, so Carrel may be running.
+/// Reads the user registry from a state directory in the current or an earlier format. This class writes nothing, so it
+/// is safe to use while Carrel is running.
 public final class StoredUsers {
     private StoredUsers() {}
 

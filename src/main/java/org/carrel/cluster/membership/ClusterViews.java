@@ -20,8 +20,8 @@ public final class ClusterViews implements Views, AutoCloseable {
     private View agentView;
     private Map<NodeName, OtherNode> others = Map.of();
     private Set<NodeName> absent = Set.of();
-    /// The number of changes to the other nodes. The version of a published view is this count plus the version of
-    /// the agent's view.
+    /// Counts the changes in the state of the other nodes. The version of a published cluster view is this count
+    /// plus the version of the local agent's view.
     private long changes;
 
     /// @param local the local agent's views

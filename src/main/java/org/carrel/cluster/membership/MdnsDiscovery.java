@@ -111,8 +111,8 @@ final class MdnsDiscovery implements AutoCloseable {
         }
     }
 
-    /// Returns whether the announced name was created with the cluster key. This check precedes the rate limit, so
-    /// that a flood of foreign announcements cannot crowd out this cluster's nodes.
+    /// Returns whether the announced mDNS name was created with this cluster's key. Check this before applying the
+    /// rate limit, so that foreign announcements cannot use up the limit.
     private boolean isOurs(ServiceEvent event) {
         boolean ours = mdnsNames.isOurs(event.getName());
         if (!ours) ignoredCount.incrementAndGet();

@@ -7,10 +7,10 @@ import org.carrel.base.Digests;
 import org.carrel.domain.machine.NodeId;
 
 /// Creates and verifies the names under which nodes announce themselves over mDNS. A name consists of the node ID and
-/// an HMAC of that ID, which only holders of the cluster key can compute. This lets a node discard any number of
-/// foreign announcements before they displace real candidates.
+/// an HMAC of that ID. Only holders of the cluster key can compute the HMAC. A node can therefore discard foreign
+/// announcements, which would otherwise crowd out the addresses of real peers.
 ///
-/// A valid name does not prove identity, because it can be replayed. It only causes the announced address to be probed.
+/// A valid name does not prove identity, because anyone can replay it. Carrel only probes the announced address.
 public final class MdnsNames {
     private static final int HMAC_BYTES = 8;
 

@@ -82,8 +82,8 @@ final class MemberStates {
                 state == State.UNREACHABLE ? hint.map(it -> keepLastContactTime(it, member.id(), name)) : hint);
     }
 
-    /// Keeps an unreachable node's last-contact time from advancing. If only the link between two nodes is down,
-    /// other members still relay the node's gossip, but that does not make the node reachable from here.
+    /// Keeps an unreachable node's last-contact time from advancing. Other cluster members may still reach that
+    /// node and relay its gossip. Relayed gossip does not count as contact.
     private Hint keepLastContactTime(Hint relayed, NodeId id, NodeName name) {
         return Optional.ofNullable(last.get(name))
                 .filter(before -> before.id().equals(id))
@@ -92,8 +92,8 @@ final class MemberStates {
                 .orElse(relayed);
     }
 
-    /// Returns a member's state. The member is unreachable if both the local failure detector and the cluster
-    /// report that it is not responding. It is suspect if only one of them does.
+    /// Returns the state of another node. Both the local failure detector and the cluster can report that the node
+    /// is not responding. One report makes the node `SUSPECT`, and both reports make it `UNREACHABLE`.
     private static State state(MemberInfo member, Optional<PhiFailureDetectors.Snapshot> row, Optional<Hint> hint) {
         boolean unreachableLocally = row.isPresent() && !row.get().available();
         boolean unreachableInCluster = !member.reachable();

@@ -30,11 +30,11 @@ import org.carrel.domain.membership.MembershipClaim;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains this node's membership in the cluster. The service discovers and joins the other nodes, publishes this
-/// node's status, and adds the other nodes to the view.
+/// Maintains this node's membership in the cluster. This service finds and joins the other nodes, publishes this node's
+/// status, and adds the other nodes to the cluster view.
 ///
-/// The service runs on its own threads and may stop and restart (see `MembershipRun`). The only effect of a restart on
-/// sessions, the agent and the gateway is a temporarily stale view.
+/// The service runs on its own threads and may restart by itself (see `MembershipRun`). Meanwhile the view is stale,
+/// but sessions, the agent and the gateway keep running.
 public final class Membership implements Probes.Responder, Members, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Membership.class);
     private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(500);
@@ -219,8 +219,8 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
         return currentRun.filter(MembershipRun::isMember).isPresent();
     }
 
-    /// Returns the ID of the island that this node belongs to or is joining, or an empty string if there is none
-    /// yet.
+    /// Returns the ID of this node's island (a separately formed part of the cluster), even if the node is still
+    /// joining. Returns an empty string if there is no island yet.
     public String island() {
         return currentRun.map(MembershipRun::island).orElse("");
     }
@@ -245,21 +245,22 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
             if (isRevoked.test(node.id())) currentRun.ifPresent(membershipRun -> membershipRun.forget(node.address()));
     }
 
-    /// Returns the number of dropped peer candidates and ignored mDNS announcements. These indicate that the
-    /// network is being flooded.
+    /// Returns the total of dropped peer candidates and ignored mDNS announcements. A rising count indicates that
+    /// the network is being flooded.
     public long ignoredCount() {
         return candidates.evictedCount() + peerDiscovery.ignoredCount();
     }
 
-    /// Stops the service without waiting, because another process is taking over this node. Until then, the other
-    /// nodes see this node as unreachable.
+    /// Stops the membership service without waiting. Call this method when a new Carrel process is taking over this
+    /// node. Until the takeover completes, the other nodes see this node as unreachable.
     public void abandon() {
         requestStop(false);
     }
 
-    /// Stops the service. A node without live sessions leaves the cluster gracefully. A node with live sessions
-    /// does not announce its departure, so the other nodes list it as unreachable. Its sessions are still running
-    /// and must not be restarted elsewhere automatically.
+    /// Stops the membership service. If this node has no live sessions, it leaves the cluster gracefully.
+    ///
+    /// Otherwise the node stays in the member list and appears unreachable. Its sessions keep running, so the
+    /// cluster must not automatically restart them elsewhere.
     @Override
     public void close() {
         requestStop(parts.localViews().current().sessions().values().stream()

@@ -19,13 +19,13 @@ import org.carrel.domain.membership.Candidate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stores the membership state that must survive a restart: the node's island, its known peers and the run counter.
-/// Changes are written to disk before they take effect. The file is named "members" and has one entry per line:
+/// Stores the membership state that must survive a restart of Carrel. Changes are written to disk before they take
+/// effect. The file is named "members" and has one entry per line:
 ///
-///     run <number>
-///     island <id>
-///     door <host:port>      at most 200 peer addresses
-///     member <name>         at most 200
+/// - `run <number>`: how often the membership service has started
+/// - `island <id>`: the part of the cluster that this node belongs to
+/// - `door <host:port>`: a peer's address, at most 200 entries
+/// - `member <name>`: a member's node name, at most 200 entries
 ///
 /// Invalid lines are ignored. At worst, this node has to discover its peers again.
 final class MembershipFile {

@@ -205,7 +205,8 @@ final class MembershipRun {
         pekkoCluster.join(nodeAddress);
     }
 
-    /// Saves the other island's ID and ends this run, so that the next run joins that island.
+    /// Moves this node to another island (a separately formed part of the cluster). This method saves the island's
+    /// ID and ends the current membership run. The next run joins that island.
     private void merge(String nodeAddress, Island otherIsland) {
         log.info(
                 "the cluster is split; this node will leave its partition and join the"
@@ -291,8 +292,9 @@ final class MembershipRun {
         publishedEntries = entries;
     }
 
-    /// Returns the unreachable members that will not come back, because they have rejoined under another address or
-    /// are leaving. Pekko itself would remove a leaving member only when all other members are reachable.
+    /// Returns the unreachable entries of the member list that can be removed. An entry qualifies if its node is
+    /// leaving, or has rejoined under another address. Pekko alone would keep a leaving member until all other
+    /// members are reachable.
     static List<MemberInfo> departedMembers(List<MemberInfo> members) {
         return members.stream()
                 .filter(other -> !other.reachable()

@@ -55,8 +55,8 @@ final class NodeGossip {
     /// The maximum number of characters of a guest's project name or account name.
     private static final int MAX_GUEST_FIELD_LENGTH = 60;
     private static final int MAX_GUEST_JSON_LENGTH = 300;
-    /// The maximum number of consecutive heartbeats that skip the load update when the load has not changed
-    /// significantly.
+    /// While a node's load stays about the same, its load update may be skipped for at most this many heartbeats in
+    /// a row.
     static final int MAX_SKIPPED_HEARTBEATS = 4;
     /// An upper bound for the JSON length of one session. The bound holds because IDs and names are short.
     private static final int MAX_SESSION_JSON_LENGTH = 400;
@@ -90,8 +90,8 @@ final class NodeGossip {
             @Nullable String commit) {}
 
     /// A node's resource usage.
-    /// @param beat the heartbeat number at the time of measurement. It keeps increasing, so that other nodes notice
-    ///     when updates stop
+    /// @param beat the heartbeat's sequence number at the time of measurement. It keeps increasing, so that other
+    ///     nodes notice when updates stop
     record Load(
             long beat,
             int cpuMillis,
@@ -139,8 +139,9 @@ final class NodeGossip {
 
     record GuestList(List<GuestEntry> guests) {}
 
-    /// A guest's resource usage. CPU usage is rounded to multiples of 10 percent and memory to multiples of 16 MiB,
-    /// so that small fluctuations cause no updates.
+    /// The resource usage of a guest, a user who works on the node without a Carrel session. CPU usage is rounded
+    /// to multiples of 10 percent and memory to multiples of 16 MiB, so that small fluctuations cause no gossip
+    /// updates.
     record GuestEntry(
             String account, int cpuPercent, long memoryBytes, Instant since, boolean working, String project) {}
 

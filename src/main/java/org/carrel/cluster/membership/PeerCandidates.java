@@ -15,10 +15,11 @@ import org.carrel.domain.membership.JoinKnowledge.ProbeStatus;
 import org.carrel.domain.membership.JoinKnowledge.ReceivedClaim;
 import org.carrel.domain.membership.MembershipClaim;
 
-/// Tracks the addresses that may belong to other nodes, and the results of probing them. This class is thread-safe.
+/// Tracks peer candidates, the addresses that may belong to other nodes, and the results of probing them. This class is
+/// thread-safe.
 ///
-/// Configured and authenticated candidates are never evicted. Anyone on the network can announce other candidates, so
-/// those are limited to 256. At the limit, a new candidate replaces the oldest one that has never responded.
+/// Configured and authenticated candidates are never evicted. Unverified candidates are limited to 256, because anyone
+/// on the network can announce them. At the limit, a new candidate replaces the oldest one that has never responded.
 final class PeerCandidates {
     static final int MAX_UNVERIFIED = 256;
     static final int MAX_KNOWN = 1_000;
@@ -36,11 +37,12 @@ final class PeerCandidates {
         }
     }
 
-    /// The maximum gap between two claims from a node for its member list to count as continuously unchanged.
+    /// The maximum gap between two membership reports from a node. After a longer gap, the node's member list
+    /// counts as changed, even if both reports are equal.
     private static final long MAX_CLAIM_GAP_NANOS = Duration.ofSeconds(15).toNanos();
 
-    /// The latest membership claim received from a node.
-    /// @param since the time since which the node has reported the same members
+    /// The latest membership report received from a node.
+    /// @param since when the node began to report its current list of cluster members
     private record ClaimRecord(MembershipClaim claim, long at, long since) {}
 
     private final Map<Candidate, Entry> entries = new LinkedHashMap<>();

@@ -53,8 +53,8 @@ final class PeerDiscovery implements AutoCloseable {
         if (wantsMulticast(address)) announce(address);
     }
 
-    /// Refreshes the sources of candidates that are due. Each source has its own interval, so frequent calls are
-    /// cheap.
+    /// Rereads the peers file and repeats the mDNS query. Each step runs only when its own interval has passed, so
+    /// frequent calls are cheap.
     void poll() {
         long now = System.nanoTime();
         if (now - fileAt >= FILE_POLL_NANOS) {

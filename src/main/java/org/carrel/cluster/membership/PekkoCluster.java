@@ -217,7 +217,8 @@ final class PekkoCluster implements AutoCloseable {
     }
 
     /// Publishes this node's gossip entries. Only changed entries are transmitted.
-    /// @param minTimestamp the minimum timestamp for last-writer-wins merging, which must increase with each run
+    /// @param minTimestamp the minimum timestamp for last-writer-wins merging. It must increase each time the
+    ///     membership service starts
     void publish(Map<String, String> entries, long minTimestamp) {
         system.tell(new GossipActor.Command.Publish(Map.copyOf(entries), minTimestamp));
     }

@@ -18,8 +18,8 @@ import scala.concurrent.duration.FiniteDuration;
 /// node that resumes after a pause from reporting other nodes as unreachable.
 public final class PhiFailureDetector implements FailureDetector, FailureDetectorWithAddress {
     private static final Logger log = LoggerFactory.getLogger(PhiFailureDetector.class);
-    /// How long late heartbeats from a new node are logged at INFO instead of WARN level. Heartbeats are often late
-    /// while a new node is connecting and starting its sessions.
+    /// For this long after a node joins, its late heartbeats are logged at INFO instead of WARN level. Heartbeats
+    /// are often late while a new node is connecting and starting its sessions.
     private static final long SETTLING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final long createdAt = System.nanoTime();

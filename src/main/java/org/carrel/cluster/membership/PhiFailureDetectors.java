@@ -58,9 +58,9 @@ final class PhiFailureDetectors implements AutoCloseable {
         return pausedNanos.getAsLong();
     }
 
-    /// Returns a snapshot of the detector for a node.
-    /// @param address the node's address as host:port
-    /// @return empty if this node does not monitor the given node. Each node is monitored by only nine others
+    /// Returns a snapshot of the failure detector for a peer.
+    /// @param address the peer's address as host:port
+    /// @return empty if this node is not one of the nine nodes that monitor the peer
     Optional<Snapshot> snapshot(String address) {
         PhiFailureDetector detector = detectors.get(address);
         if (detector == null || !detector.isMonitoring()) return Optional.empty();

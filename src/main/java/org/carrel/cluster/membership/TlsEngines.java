@@ -24,8 +24,8 @@ public final class TlsEngines implements SSLEngineProvider {
         boolean isTrusted(SSLSession session);
     }
 
-    /// How long a node may be unresponsive before its connection is replaced. This exceeds the time needed to
-    /// declare a node unreachable. A new connection is also kept for at least this long.
+    /// How long a node may be unresponsive before the connection to it is replaced. By then, the node has already
+    /// been declared unreachable. A connection that is younger than this is never replaced.
     private static final long STALE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Source source;

@@ -24,10 +24,12 @@ import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.SessionRoute;
 
-/// Authorizes access to any session in the cluster. This node's agent decides for local sessions. For other sessions,
-/// the owning node's agent is asked over a peer connection. If that node is restarting, the request waits for it.
+/// Authorizes access to any session in the cluster. The agent on the session's node makes the decision, and a remote
+/// agent is asked over a peer connection. If the session's node is restarting, the request waits until the node is
+/// back.
 public final class ClusterAdmission implements Admission, AutoCloseable {
-    /// The timeout exceeds the handshake timeout, so that a failure shows whether the node could be reached at all.
+    /// The timeout for asking another node to authorize access. It exceeds the connection's handshake timeout, so
+    /// that an unreachable node gives a different error than a slow node.
     private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     private final Admission local;
@@ -56,8 +58,8 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
         return admitRemotely(peer.get(), accessRequest);
     }
 
-    /// Returns whether the session belongs to an earlier account with the requester's name. The session's node
-    /// receives only the name, and may not know yet that it was reassigned.
+    /// Returns whether the session belongs to an earlier user who had the requester's name. The gateway must check
+    /// this itself. The session's node receives only the name, and may not know yet that the name has a new holder.
     private boolean isOfFormerAccount(AccessRequest accessRequest) {
         return neighbours
                 .current()
@@ -89,8 +91,8 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
         }
     }
 
-    /// Returns whether the session is a service replica and another node has a ready replica. The caller then fails
-    /// over instead of waiting.
+    /// Returns whether the session is a replica of a service that also has a ready replica on another node. If so,
+    /// a request can fail over instead of waiting for this session's node.
     private boolean hasOtherReplica(SessionId id) {
         View view = neighbours.current();
         Optional<Session> replica =
@@ -120,9 +122,11 @@ public final class ClusterAdmission implements Admission, AutoCloseable {
                 Optional.ofNullable(response.freshSeconds()).map(Duration::ofSeconds));
     }
 
-    /// Returns the request to send in a peer connection's preface. A preface has no groups, but access to a service
-    /// may depend on them. The service's agent has just admitted the user and trusts this gateway, so the gateway
-    /// connects in the service's own name.
+    /// Returns the access request to send in the preface (the first message) of a peer connection.
+    ///
+    /// Access to a service may depend on the user's groups, which a preface cannot carry. For a service, the
+    /// request therefore names the service itself instead of the user. This is safe, because the service's agent
+    /// has just authorized the user and trusts this gateway.
     private AccessRequest prefaceRequest(AccessRequest accessRequest) {
         return neighbours
                 .current()

@@ -9,8 +9,10 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.HandOverCodes;
 
-/// Issues and redeems handover codes for any session in the cluster, by calling the node that owns the session. No node
-/// owns a pool machine (see `Machines`), so its code stays on the issuing node, and redeeming it queries all nodes.
+/// Issues and redeems handover codes for any session in the cluster, by calling the node that runs the session.
+///
+/// A pool machine (see `Machines`) belongs to no node, so its code stays on the node that issued it. To redeem such a
+/// code, this class queries all nodes.
 public final class ClusterHandoverCodes implements HandOverCodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -20,9 +20,11 @@ import org.carrel.session.access.Lease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reports the activity on remote sessions to their nodes once per second, and learns which leases have ended. A lease
-/// also ends if it could not be reported for a minute. A restarted node does not know its earlier leases, so they are
-/// requested again.
+/// Maintains this gateway's leases, which permit access to sessions on other nodes. Once per second, it reports the
+/// user activity to each node, and learns which leases have ended.
+///
+/// If reports fail for a minute, the affected leases end. If a node has lost its leases in a restart, this class
+/// requests them again.
 final class LeaseReporter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaseReporter.class);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);

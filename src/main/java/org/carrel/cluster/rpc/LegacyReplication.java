@@ -17,8 +17,8 @@ import org.carrel.cluster.transport.ErrorResponse;
 import org.carrel.cluster.transport.PeerCalls;
 import org.carrel.cluster.trust.Role;
 
-/// During a rolling upgrade, polls the peers that do not have the replicated store yet, using the calls of their older
-/// version.
+/// Polls older nodes for shared state during a rolling upgrade. These nodes have no replicated store yet, so the polls
+/// use the old peer protocol.
 public final class LegacyReplication implements AutoCloseable {
     /// The timeout exceeds the longest time for which earlier versions hold a request open.
     private static final Duration TIMEOUT = Duration.ofSeconds(65);

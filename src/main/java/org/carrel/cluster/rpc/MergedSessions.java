@@ -24,8 +24,10 @@ final class MergedSessions {
     private static final PeerReport EMPTY_REPORT = new PeerReport(HashTrie.empty(), Map.of());
 
     private final Map<SocketAddress, PeerReport> others = new HashMap<>();
-    /// The peers that report each session, most recent first. Cloned nodes may both report a session that is live
-    /// on at most one of them. A node may also have two peer addresses, of which one no longer responds.
+    /// The peer addresses that report each session, most recent first. A session can have several for two reasons:
+    ///
+    /// - A node was cloned. The session is live on at most one of the clones.
+    /// - A node has two addresses, of which one no longer responds.
     private final Map<SessionId, List<SocketAddress>> holders = new HashMap<>();
 
     private final UserStatuses users;
@@ -87,8 +89,8 @@ final class MergedSessions {
         samples = sample == null ? samples.without(id) : samples.with(id, sample);
     }
 
-    /// Nodes of earlier versions send only names. The owner and the guests keep the accounts that had their names when
-    /// this node first saw them.
+    /// Adds account IDs to a session from an older node, which sends only user names. The name of the owner and of
+    /// each participant is resolved once, when this node first sees it in the session.
     private Session bindAccounts(Session session) {
         if (session.account().isPresent() || !(session.owner() instanceof UserId)) return session;
         Optional<Session> before = Optional.ofNullable(sessions.get(session.id()));

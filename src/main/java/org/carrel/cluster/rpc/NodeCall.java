@@ -10,7 +10,7 @@ import org.carrel.cluster.transport.PeerCalls;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
 
-/// Defines one remote call between nodes. `NodeCalls` lists all of them.
+/// Defines one remote call between nodes. `NodeProtocol` lists all of them.
 /// @param path the path of the POST request
 /// @param asks the caller's certificate must have at least one of these roles, or the request is rejected
 /// @param answers the responding node must have at least one of these roles, or the response is rejected

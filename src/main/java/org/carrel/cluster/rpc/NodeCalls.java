@@ -16,11 +16,12 @@ import org.carrel.cluster.rpc.NodeMessages.Nothing;
 import org.carrel.cluster.trust.Role;
 import org.carrel.web.api.ClaimInfo;
 
-/// The core's calls between nodes. Features add their own calls to the [NodeProtocol].
+/// Declares the calls between nodes that Carrel's core uses. Features add their own calls to the [NodeProtocol].
 ///
-/// Only gateways may make calls on behalf of a user or an administrator. Agents may make the calls that they need to
-/// run sessions. Sign-outs and tokens affect every user, so they are accepted only from gateways. Any node may report
-/// its own sessions, because a node that has lost the agent role still runs its remaining sessions until they end.
+/// - Only gateways may make calls on behalf of a user or an administrator.
+/// - Only gateways may supply sign-outs and tokens, because these affect every user.
+/// - Agents may make the calls that they need to run sessions.
+/// - Any node may report its own sessions, because sessions keep running after a node loses the agent role.
 final class NodeCalls {
     private static final List<NodeCall<?, ?>> ALL = new ArrayList<>();
 

@@ -76,8 +76,8 @@ public final class NodeMessages {
     record LeaseUse(String lease, boolean input, int connections, boolean closed) {}
 
     /// @param over the leases that are no longer valid
-    /// @param unknown the invalid leases that were issued before the node restarted, which the gateway may request
-    ///     again; null if an older version sent the message
+    /// @param unknown the leases in `over` that the responding node lost when it restarted. The gateway may request
+    ///     these again. Null if the node runs an older Carrel version
     record EndedLeases(List<String> over, @Nullable List<String> unknown) {}
 
     /// @param after the cursor from the previous response, or null to get the full list

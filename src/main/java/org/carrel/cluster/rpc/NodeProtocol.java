@@ -8,10 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// All calls between nodes: the core's [NodeCalls], and the calls that features add. The protocol is `carrel-api/1`, in
-/// which each call is a POST with a JSON request and a JSON response.
+/// The registry of all calls between nodes: the core's [NodeCalls], and the calls that features add. The protocol is
+/// `carrel-api/1`, in which each call is a POST with a JSON request and a JSON response.
 ///
-/// Everything is added before the peer port opens, so reads need no lock.
+/// The registry does not change after the peer port opens, so lookups need no lock.
 public final class NodeProtocol {
     private final Map<String, NodeCall<?, ?>> calls = new LinkedHashMap<>();
     private final Map<Class<?>, Client> clients = new HashMap<>();

@@ -43,8 +43,8 @@ import org.carrel.web.api.ClaimInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles the calls from other nodes that `NodeCalls` defines. A node that calls on behalf of a user must have the
-/// gateway role in its certificate. A gateway is trusted to identify its users, but for nothing else.
+/// Handles incoming calls from other nodes (see `NodeCalls`). To call on behalf of a user, a node must have the gateway
+/// role in its certificate. This server trusts a gateway only to say who the user is.
 public final class NodeServer implements PeerCallRegistry, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeServer.class);
     private static final int MAX_GROUPS = 64;
@@ -58,8 +58,8 @@ public final class NodeServer implements PeerCallRegistry, AutoCloseable {
         throw new IllegalArgumentException("this node is not a cluster member yet");
     };
 
-    /// The dependencies of the server. The views, admission and codes cover only this node, not the cluster,
-    /// because a node never forwards a call to a third node.
+    /// The dependencies of a `NodeServer`. A node never forwards an incoming call, so `views`, `admission` and
+    /// `codes` cover only the local node.
     public record Parts(
             ClusterTrust trust,
             NodeName name,

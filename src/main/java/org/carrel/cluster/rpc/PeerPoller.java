@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /// Polls every other node for updates, with one virtual thread per peer. A shared scheduler thread checks the list of
 /// peers once per second.
 ///
-/// A peer's thread starts when the peer appears in the list. It stops only when the peer has left the list and no
-/// longer responds, because a restarted node is missing from the member list for several seconds.
+/// Polling starts when a peer appears in the list. A restarted node drops out of the list for several seconds, so
+/// polling stops only when a peer is both unlisted and unresponsive.
 final class PeerPoller implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerPoller.class);
     private static final long REFRESH_MILLIS = 1000;
@@ -58,8 +58,7 @@ final class PeerPoller implements AutoCloseable {
     }
 
     /// @param name the name of the polled data, for log messages
-    /// @param scheduler the scheduler for checking the list of peers, which is never blocked for longer than a DNS
-    ///     lookup
+    /// @param scheduler runs the periodic check of the peer list. A check blocks for no longer than a DNS lookup
     /// @param onRemoved called after a peer has been removed
     PeerPoller(
             String name,
@@ -91,8 +90,8 @@ final class PeerPoller implements AutoCloseable {
         if (closed) threads.values().forEach(Thread::interrupt);
     }
 
-    /// Waits until every known peer has either responded or failed. A slow handshake is tried twice, because a
-    /// process's first handshake takes long on a busy machine.
+    /// Waits until the first poll of every known peer has succeeded or failed. A TLS handshake that times out gets
+    /// a second attempt, because a process's first handshake is slow on a busy machine.
     /// @param deadline a value of `System.nanoTime`
     void awaitFirstPoll(long deadline) throws InterruptedException {
         while (!closed && !polled.containsAll(peers.peerAddresses()) && System.nanoTime() - deadline < 0)

@@ -10,8 +10,8 @@ import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.membership.MembershipClaim;
 import org.carrel.web.api.ClaimInfo;
 
-/// Exchanges membership information with another node over its peer port, on which both nodes prove that they have the
-/// cluster key.
+/// Exchanges membership information with another node over a peer connection. When they connect, both nodes prove that
+/// they have the cluster key.
 public final class PeerProbes implements Probes {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

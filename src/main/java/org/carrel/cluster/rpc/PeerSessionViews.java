@@ -33,24 +33,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Combines this node's view with the sessions of all other nodes, which it long-polls over peer connections.
+/// Adds the sessions of all other nodes to this node's view, by long-polling those nodes. The usage samples of remote
+/// sessions are several seconds old. `View.nodes` still contains only this node.
 ///
-/// An unreachable node keeps its last reported sessions, because they may still be running. Requests to them are told
-/// that the node is not responding. The sessions are dropped when the node is removed from the cluster, and reappear if
-/// it returns.
-///
-/// The samples of remote sessions are included, but are several seconds old. `View.nodes` contains only this node.
+/// The sessions of an unreachable node stay in the view, because they may still be running. A request for such a
+/// session gets the error that its node is not responding. If a node is removed from the cluster, its sessions leave
+/// the view until the node rejoins.
 public final class PeerSessionViews implements Views, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerSessionViews.class);
-    /// The minimum interval between published views. In a burst of starts, a node receives a hundred updates per
-    /// second, and some readers scan all sessions.
+    /// The minimum interval between published views. When many sessions start at once, a node receives a hundred
+    /// updates per second. Publishing each one would be expensive, because some subscribers scan all sessions.
     private static final Duration MIN_PUBLISH_INTERVAL = Duration.ofMillis(50);
-    /// The interval at which samples are fetched from a node that has sessions.
+    /// The interval at which the usage samples of a remote node's sessions are fetched.
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(10);
 
     private static final int MAX_SESSIONS = 20_000;
-    /// How long a session passed to `learn` is kept without being in its node's reports. This is longer than a
-    /// report can be in transit.
+    /// How long a newly started remote session (see `learn`) stays in the view if its node does not report it. This
+    /// exceeds the time for which a report can be in transit.
     private static final long LEARNED_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final NodeId me;
@@ -137,7 +136,8 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         return view;
     }
 
-    /// @return whether the view's version must increase, which new samples alone do not require
+    /// Merges the change in one peer's state.
+    /// @return whether the view's version must increase; false if only usage samples changed
     private boolean merge(SocketAddress peer, @Nullable PeerState before, @Nullable PeerState now) {
         if (now == null) {
             merged.updatePeer(peer, Map.of(), Map.of());
@@ -204,8 +204,8 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         return ended;
     }
 
-    /// Returns whether the node responds neither on its peer port nor to the other members. Either symptom alone
-    /// could be caused by a firewall.
+    /// Returns whether the session's node is unreachable. The node must fail to respond both to this gateway's
+    /// calls and to the cluster's membership protocol. Either failure alone could be caused by a firewall.
     boolean isUnreachable(SessionId id, SocketAddress peer) {
         View view = current();
         PeerState state = known.get(peer);
@@ -223,8 +223,8 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         return answering;
     }
 
-    /// Adds a session that was just started on another node, before that node reports it. An older report without
-    /// the session may still arrive afterward.
+    /// Adds a newly started remote session to the view, before its node reports it. The session stays in the view
+    /// even if an older report, which lacks it, arrives later.
     void learn(SocketAddress peer, Session session) {
         synchronized (this) {
             learned.put(session.id(), new Learned(peer, session, System.nanoTime() + LEARNED_NANOS));
@@ -270,8 +270,9 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         }
     }
 
-    /// Records which nodes have left the cluster. A peer that the settings list is still polled afterward.
-    /// @return the current members
+    /// Records which nodes have left the cluster. If the settings list such a node as a peer, polling of that node
+    /// continues.
+    /// @return the IDs of the other nodes that are still cluster members
     private Set<NodeId> updateDeparted(Set<NodeId> before, View view) {
         Set<NodeId> members =
                 view.others().values().stream().map(OtherNode::id).collect(Collectors.toUnmodifiableSet());
@@ -288,8 +289,8 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         return members;
     }
 
-    /// Forgets a node that has left the cluster, but only after a call to it has failed. A restarted node briefly
-    /// leaves the member list while it rejoins.
+    /// Discards a peer's sessions if the peer has left the cluster and the last call to it failed. Leaving alone is
+    /// not enough, because a restarted node briefly leaves the member list while it rejoins.
     private synchronized void forgetIfGone(SocketAddress peer) {
         PeerState state = known.get(peer);
         if (state != null

@@ -396,8 +396,8 @@ final class PlacementMessages {
         };
     }
 
-    /// Decodes the response to a placement call. If an older node ignored the selected options, the node is
-    /// reported as unsuitable, because it would start the session without them.
+    /// Decodes a node's response to a placement call. Older nodes ignore the options that a user selects for a
+    /// session, such as the memory size. If the call includes such options, an older node is marked as unsuitable.
     static PlacementReply reply(PlacementCall call, Answer answer) {
         boolean choicesIgnored = call instanceof PlacementCall.Query(var ask, var selection)
                 && !selection.isEmpty()

@@ -105,8 +105,8 @@ final class QuotaMessages {
             @Nullable String group,
             int most) {
         static LimitJson of(Limit limit) {
-            int max = limit.most();
-            return switch (limit.counted()) {
+            int max = limit.max();
+            return switch (limit.scope()) {
                 case LimitScope.OfUser(var user) -> new LimitJson("user", user.value(), null, null, max);
                 case LimitScope.OfUserInApp(var user, var app) ->
                     new LimitJson("user-in-app", user.value(), app.value(), null, max);

@@ -32,7 +32,7 @@ import org.carrel.session.sharing.SharingAnswer;
 /// A client that calls another node through its peer port.
 public final class RemoteNode implements Node {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /// The timeout of a placement call. It is longer than placement waits for a response before retrying.
+    /// The timeout of a placement call. The placement logic retries an unanswered call before this timeout expires.
     private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration USERS_FILE_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration LEDGER_TIMEOUT = Duration.ofSeconds(10);

@@ -14,8 +14,8 @@ import org.carrel.domain.machine.NodeName;
 /// Treats nodes as reachable while they rejoin the cluster after a restart. A restarted node responds on its peer port
 /// immediately, but the cluster needs up to 30 seconds to detect that the previous process has ended.
 final class RestartedNodes {
-    /// The time that a restarted node has to rejoin. A node that takes longer has another problem, which an
-    /// administrator must be able to see.
+    /// How long a restarted node counts as reachable while it rejoins the cluster. A longer delay indicates a real
+    /// problem, so administrators then see the node as unreachable.
     static final Duration REJOIN_TIMEOUT = Duration.ofMinutes(1);
 
     private RestartedNodes() {}
@@ -32,8 +32,9 @@ final class RestartedNodes {
         return all;
     }
 
-    /// Returns whether the node's peer port recently started to respond, after the membership protocol lost contact
-    /// with the node. This never happens for a node that is down.
+    /// Returns whether an unreachable node appears to have restarted. This is the case if the membership protocol
+    /// lost contact first, and the node's peer port then began to respond within the last `REJOIN_TIMEOUT`. A node
+    /// that is down never meets this condition.
     private static boolean isRejoining(OtherNode node, Optional<Instant> respondingSince, Instant now) {
         return node.state() == State.UNREACHABLE
                 && respondingSince.isPresent()

@@ -15,17 +15,19 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.jspecify.annotations.Nullable;
 
-/// Provides incremental updates about this node's sessions to other nodes. The first response lists all sessions, and
-/// later responses list the changes since the caller's cursor. During a burst of session starts, sending the full list
-/// for every change cost more than the starts themselves.
+/// Provides other nodes with updates about this node's sessions. The first response lists all sessions. Later responses
+/// list only the changes since the caller's cursor.
+///
+/// Full lists proved too expensive: when many sessions started at once, sending the lists cost more than starting the
+/// sessions.
 final class SessionUpdates {
     /// The maximum number of removed sessions to remember. A caller that has missed more removals receives the full
     /// list.
     static final int MAX_REMOVED_SESSIONS = 1_000;
 
     private final Views views;
-    /// Identifies this process in cursors. Cursors from another process are invalid, because the sequence number is
-    /// reset on restart.
+    /// A random ID of this process, which is part of every cursor. A cursor with another ID is invalid, because the
+    /// sequence numbers of changes begin again when Carrel restarts.
     private final String instanceId =
             Long.toHexString(ThreadLocalRandom.current().nextLong());
 

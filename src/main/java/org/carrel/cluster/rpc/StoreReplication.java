@@ -84,7 +84,8 @@ public final class StoreReplication implements AutoCloseable {
             }
         }
 
-        /// After a response with changes, the next request follows at once, because it acknowledges them.
+        /// Fetches changes from the peer until none are left. Each request also acknowledges the previous
+        /// batch, so it is sent without delay.
         private boolean poll() throws IOException, InterruptedException {
             Duration wait = cursor.equals(Cursor.START) ? Duration.ZERO : MAX_WAIT;
             while (true) {

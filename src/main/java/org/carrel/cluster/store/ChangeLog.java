@@ -10,8 +10,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.machine.NodeId;
 
-/// The order in which this node's records last changed, and how far each follower has read. The log has one entry
-/// for each record. It exists only in memory, and is rebuilt from the records at each start.
+/// Lists this node's replicated records in the order of their last change. It also tracks how far each follower (a node
+/// that polls for changes) has read.
+///
+/// The log exists only in memory, and is rebuilt from the records whenever Carrel starts.
 final class ChangeLog {
     private final TreeMap<Long, Entry> byPosition = new TreeMap<>();
     private final Map<Entry, Long> positions = new HashMap<>();
@@ -62,15 +64,17 @@ final class ChangeLog {
                 .orElse(0);
     }
 
-    /// Records a follower's position. A follower that requests the changes after a position has merged everything
-    /// up to it.
+    /// Records that another node has merged all changes up to the given log position. A request for later changes
+    /// counts as this acknowledgment.
     synchronized void acknowledge(NodeId node, Set<String> types, long position) {
         followers.put(node, new Follower(types, position));
         notifyAll();
     }
 
-    /// Waits until every follower of this type has acknowledged its last change. A follower that misses the timeout
-    /// is not waited for again until its next request, so a failed node delays only one change.
+    /// Waits until the latest change of a record type has been acknowledged by all nodes that poll for that type.
+    ///
+    /// If a node misses the timeout, later waits skip that node until it polls again. A failed node therefore
+    /// delays only one change.
     synchronized void awaitFollowers(String type, Duration timeout) throws InterruptedException {
         long position = lastOf(Set.of(type));
         long deadline = System.nanoTime() + timeout.toNanos();

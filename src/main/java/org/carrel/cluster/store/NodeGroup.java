@@ -1,6 +1,7 @@
 package org.carrel.cluster.store;
 
-/// The nodes that may write or read a type of record, by the roles in their certificates.
+/// The set of nodes that may read or write a record type. The roles in a node's certificate determine whether the node
+/// belongs to the set.
 public enum NodeGroup {
     GATEWAYS,
     /// Gateways may write. An agent may also write, but its records apply only on that agent.

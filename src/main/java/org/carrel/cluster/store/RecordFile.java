@@ -92,7 +92,7 @@ final class RecordFile<V> {
         if (unsaved.isEmpty())
             log.error(
                     "could not save records to disk; the unsaved changes will be lost if"
-                            + " Carrel restarts file={} because=\"{}\" next=\"free up disk space\"",
+                            + " Carrel restarts file={} reason=\"{}\" next=\"free up disk space\"",
                     location(),
                     WriteFault.reason(cause));
         unsaved = Optional.of(WriteFault.reason(cause));

@@ -59,7 +59,8 @@ public record RecordType<V>(
                 name, json, merge, maxRecords, writers, nodes, forAgents, keepUntil, isValid, failOnDamage, prunes);
     }
 
-    /// Lets all nodes read the records, but filters them through the function before sending them to agents.
+    /// Returns a copy of this type that agents may also read. Agents receive each record only after
+    /// `withoutSecrets` has filtered it.
     public RecordType<V> readByAgentsAs(UnaryOperator<V> withoutSecrets) {
         return new RecordType<>(
                 name,

@@ -17,10 +17,12 @@ import org.carrel.base.json.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All records of one type, by key. Reading never blocks. Writing waits for the disk, but not for other nodes.
+/// All replicated records of one type, by key. Reading never blocks. Writing waits for the disk, but not for other
+/// nodes.
 ///
-/// Every change is merged into the existing record, so a record never goes back to an earlier state. A record cannot
-/// be deleted, because another node would send it again. Mark it as deleted in a way that wins the merge.
+/// Every change is merged into the existing record, so a record never goes back to an earlier state. Records cannot be
+/// deleted, because other nodes would send them again. Instead, give the record a deletion marker that wins every
+/// merge.
 public final class ReplicatedMap<V> {
     private static final Logger log = LoggerFactory.getLogger(ReplicatedMap.class);
 
@@ -59,17 +61,19 @@ public final class ReplicatedMap<V> {
         return store.run();
     }
 
-    /// @param listener receives every existing record now, and later every changed record, local or not. It runs
-    ///                 under this map's lock, so it must be quick and must not change this map.
+    /// Calls the listener for every existing record, and then for every local or remote change.
+    /// @param listener runs under this map's lock, so it must be quick and must not change this map
     public synchronized void subscribe(BiConsumer<String, V> listener) {
         records.forEach(listener);
         listeners.add(listener);
     }
 
-    /// Changes a record, but only if the change can be saved. Use this method to create things and to grant rights.
-    /// @param change receives the current record; no other change of this map happens in between
+    /// Changes a record, but only if the change can be saved. Use this method to create records and to grant
+    /// rights.
+    /// @param change computes the new record from the current one, under this map's lock
     /// @return the record after the change
-    /// @throws IOException if nothing was changed: the disk is full, or the store refused ([WriteRefused])
+    /// @throws IOException if the disk is full or the store refuses the change ([WriteRefused]). The record is then
+    ///     unchanged
     public synchronized V update(String key, Function<Optional<V>, V> change) throws IOException {
         V next = prepare(key, change);
         if (!next.equals(records.get(key))) {
@@ -117,8 +121,8 @@ public final class ReplicatedMap<V> {
         if (!changed.isEmpty()) publishAndSave(changed);
     }
 
-    /// Drops records from this node only. Other nodes may send them again, so this suits records that another record
-    /// has made irrelevant.
+    /// Drops the matching records from this node only. Other nodes may send them again, so use this method only for
+    /// records that no longer have any effect.
     public synchronized void forget(BiPredicate<String, V> irrelevant) {
         records.forEach((key, value) -> {
             if (!irrelevant.test(key, value)) return;
@@ -127,9 +131,9 @@ public final class ReplicatedMap<V> {
         });
     }
 
-    /// Waits until the nodes that follow this one have merged this map's changes, so that a user's next request can
-    /// go to any node. This takes a few milliseconds, or up to a second if a node has just failed.
-    /// An interrupt ends the wait early, and stays set.
+    /// Waits until the other nodes have merged this map's changes, so that a user's next request can go to any
+    /// node. This takes a few milliseconds, or up to a second if a node has just failed. An interrupt ends the wait
+    /// and leaves the thread's interrupt status set.
     public void awaitReplication() {
         try {
             store.awaitReplication(type.name());

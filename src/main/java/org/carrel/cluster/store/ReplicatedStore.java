@@ -19,10 +19,14 @@ import org.carrel.base.json.Json;
 import org.carrel.domain.machine.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// The records that all nodes of a cluster share. Every node keeps all records that it may read, in memory and on its
-/// own disk, and follows the changes of every other node. A node passes on what it has received, so a node that was
-/// off can catch up from any other. There is no leader and no quorum: both sides of a partition keep working, and each
-/// type's merge function settles their conflicts afterwards.
+/// The records that all nodes of a cluster share. Each node keeps every record that it may read, both in memory and on
+/// disk.
+///
+/// Each node polls all others for changes, and passes on the changes that it receives. After downtime, a node can
+/// therefore catch up from any peer.
+///
+/// There is no leader and no quorum. Both sides of a network partition keep working, and each record type's merge
+/// function resolves the conflicts afterward.
 ///
 /// Open all maps before the first call of [#receive].
 public final class ReplicatedStore implements AlertSource, AutoCloseable {
@@ -44,7 +48,7 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
     private @Nullable Thread saver;
     private boolean closed;
 
-    /// @param run must be different for every start of every node
+    /// @param run an ID for this process, which must be unique across all nodes and restarts
     public ReplicatedStore(Disk disk, InstantSource clock, String run, Duration replicationTimeout) {
         this.disk = disk;
         this.clock = clock;
@@ -72,7 +76,8 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
         isGateway = thisNodeIsGateway;
     }
 
-    /// Answers a follower with the changes that it may read. Waits up to `timeout` if there are none.
+    /// Returns the changes after the cursor that the polling node (`follower`) may read. Waits up to `timeout` if
+    /// there are none.
     public Batch<Change> changesFor(NodeId follower, boolean gateway, Cursor after, Duration timeout)
             throws InterruptedException {
         Set<String> readable = maps.values().stream()
@@ -100,7 +105,8 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
                 .toList();
     }
 
-    /// Merges another node's changes. Ignores the types that the sender may not write, and those of later versions.
+    /// Merges another node's changes. A change is ignored if the sender may not write its record type, or if the
+    /// type belongs to a later Carrel version.
     public void receive(List<Change> changes, boolean fromGateway) {
         receiving = true;
         for (ReplicatedMap<?> map : maps.values()) {
@@ -114,7 +120,8 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
     /// A record that has changed.
     public record Key(ReplicatedMap<?> map, String key) {}
 
-    /// The records of these maps that have changed, for readers on this node. Waits up to `timeout` if there are none.
+    /// Returns the keys of the records in the given maps that changed after the cursor. Waits up to `timeout` if
+    /// there are none. This method is for callers on this node.
     public Batch<Key> changedKeys(List<ReplicatedMap<?>> of, Cursor after, int maxKeys, Duration timeout)
             throws InterruptedException {
         ChangeLog.Page page = log.after(positionOf(after), namesOf(of), maxKeys, timeout);
@@ -124,7 +131,8 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
         return new Batch<>(new Cursor(run, page.position()), keys);
     }
 
-    /// Makes [ReplicatedMap#awaitReplication] wait for a node that is served through [#changedKeys].
+    /// Records how far another node has read, so that [ReplicatedMap#awaitReplication] waits for that node too.
+    /// Call this method when you send a node the results of [#changedKeys].
     public void acknowledge(NodeId follower, List<ReplicatedMap<?>> of, Cursor upTo) {
         log.acknowledge(follower, namesOf(of), positionOf(upTo));
     }

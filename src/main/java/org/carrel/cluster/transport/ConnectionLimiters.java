@@ -18,13 +18,14 @@ import org.carrel.domain.node.ConnectionLimiter;
 ///
 /// Such a workload accepts clients one at a time from a short backlog (16 for Rserve). Excess connections are refused
 /// on a Unix socket and silently dropped on a TCP port: of 100 simultaneous connections, 57 never received the
-/// greeting. Therefore only a few connections, across all gateways, may wait for the greeting at a time.
+/// greeting. This class therefore lets only a few connections wait for a greeting at a time, across all gateways.
 ///
-/// A front that finds a workload full can register a waiter, which is notified when capacity becomes free.
+/// If a workload has reached its connection limit, a TCP front can ask to be notified when a connection closes.
 public final class ConnectionLimiters {
     static final int MAX_PENDING_GREETINGS = 8;
 
-    /// A request from a local or remote front to be notified of free capacity.
+    /// A TCP front's request to be notified when a workload can accept another connection. The TCP front may be on
+    /// any node.
     /// @param loop the event loop on which the callback runs
     record Waiter(EventExecutor loop, Runnable callback) {}
 
@@ -112,7 +113,8 @@ public final class ConnectionLimiters {
         return Instant.EPOCH.plusNanos(System.nanoTime() - startNanos);
     }
 
-    /// Returns the number of connections, from all gateways, to this node's workloads that send a greeting.
+    /// Returns the number of connections to this node's workloads, from all gateways. Only workloads that send a
+    /// greeting first, such as Rserve, are counted.
     public synchronized int connections() {
         return byEndpoint.values().stream()
                 .mapToInt(state -> state.limiter.connections())

@@ -17,8 +17,8 @@ public final class EarlyResponse extends ChannelInboundHandlerAdapter {
 
     private EarlyResponse() {}
 
-    /// Installs this handler on a socket. Does nothing for a stream to another node, because that node holds the
-    /// socket.
+    /// Installs this handler if the channel is a direct socket to an app. A stream to another node needs no handler
+    /// here, because that node holds the socket to the app.
     public static void allowOn(Channel channel) {
         if (!(channel instanceof DuplexChannel)) return;
         channel.config().setAutoClose(false);
@@ -31,7 +31,8 @@ public final class EarlyResponse extends ChannelInboundHandlerAdapter {
         else context.fireExceptionCaught(cause);
     }
 
-    /// After a failed write, Netty shuts the output down. That step, the queued writes and later writes each fail.
+    /// Returns whether the exception results from a failed write. Netty reacts to such a write by shutting down the
+    /// output. The shutdown, the queued writes and any later writes then each raise an exception.
     private static boolean isWriteFailure(Throwable cause) {
         return cause instanceof NotYetConnectedException
                 || cause instanceof ChannelOutputShutdownException

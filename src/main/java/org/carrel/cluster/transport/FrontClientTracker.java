@@ -33,9 +33,10 @@ public final class FrontClientTracker {
         workload.closeFuture().addListener(_ -> open.remove(workload));
     }
 
-    /// Returns the clients by the inode number of Carrel's socket, which the kernel also reports as the peer of the
-    /// workload's socket. This method reads files, so it must not run on an event loop. The result is empty without
-    /// native epoll.
+    /// Returns the clients, keyed by the inode number of the socket that connects Carrel to the workload. The
+    /// kernel reports the same number as the peer of the workload's socket.
+    ///
+    /// Without native epoll, the result is empty. This method reads files, so it must not run on an event loop.
     public Map<Long, FrontClient> bySocketInode() {
         Map<Long, FrontClient> clients = new HashMap<>();
         open.forEach((channel, known) -> {

@@ -24,11 +24,11 @@ import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Issues join tokens and handles join requests. Requests are accepted only from the creation of the first token until
-/// a day after the last token has expired. At most `MAX_CONCURRENT_REQUESTS` requests are handled concurrently.
+/// Issues join tokens, and handles the requests of machines that want to join the cluster. The server starts to accept
+/// requests when the first token is created, and stops a day after the last token has expired.
 ///
-/// A rejected client receives the reason, and the peer server counts the rejection. The audit log gets at most one
-/// rejection per second, together with the number of suppressed entries.
+/// Every rejection is counted, and the client is told the reason. The audit log records at most one rejection per
+/// second, with a count of the omitted ones.
 public final class JoinServer {
     private static final Logger log = LoggerFactory.getLogger(JoinServer.class);
     private static final int MAX_CONCURRENT_REQUESTS = 16;
@@ -125,7 +125,7 @@ public final class JoinServer {
         int before = throttleLogging();
         if (before >= 0) {
             log.warn(
-                    "rejected a join request from={} token={} why=\"{}\" suppressed_messages={}",
+                    "rejected a join request from={} token={} reason=\"{}\" suppressed_messages={}",
                     from.getHostAddress(),
                     id,
                     reason,

@@ -89,7 +89,7 @@ public final class PeerCalls implements AutoCloseable {
     }
 
     /// Sends a request and waits for the response.
-    /// @param requiredRoles the roles of which the peer's certificate must contain at least one
+    /// @param requiredRoles the peer's certificate must contain at least one of these roles
     /// @param timeout the timeout for the complete response
     /// @throws IOException if the connection fails or the response is invalid
     public <T> T call(
@@ -125,7 +125,7 @@ public final class PeerCalls implements AutoCloseable {
         }
     }
 
-    /// Returns the reachability log that all feeds using these connections share.
+    /// Returns the log of peer reachability that all pollers using this client share.
     public ReachabilityLog reachability() {
         return reachability;
     }

@@ -67,7 +67,7 @@ final class PeerConnection {
     }
 
     /// Opens a stream to the peer.
-    /// @param requiredRoles the roles of which the peer must have at least one
+    /// @param requiredRoles the peer must have at least one of these roles
     /// @param handler the handler for the new stream
     Future<Channel> open(Set<Role> requiredRoles, ChannelHandler handler) {
         Promise<Channel> opened = loop.newPromise();

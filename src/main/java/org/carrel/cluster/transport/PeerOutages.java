@@ -13,7 +13,7 @@ final class PeerOutages {
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
     private final Duration startupTimeout;
-    /// How long a peer is still considered to be starting after its first response.
+    /// How long a restarted peer still counts as starting up, measured from its first response.
     private final Duration settling;
     private final LongSupplier nanos;
     private final Map<SocketAddress, Outage> outages = new ConcurrentHashMap<>();
@@ -42,9 +42,10 @@ final class PeerOutages {
         outages.computeIfPresent(peer, (_, it) -> it.over ? it : new Outage(it.since, nanos.getAsLong(), true));
     }
 
-    /// Returns whether the peer is probably restarting or has just restarted. This remains true for a while after
-    /// the first response, because other calls may take longer, and callers that failed earlier retry only after a
-    /// delay.
+    /// Returns whether the peer is probably restarting or has just restarted.
+    ///
+    /// The result stays true for a while after the peer responds again. At that point, slower calls may still be
+    /// pending, and failed calls may still be waiting to retry.
     boolean isRestarting(SocketAddress peer) {
         Outage outage = outages.get(peer);
         if (outage == null) return false;

@@ -32,7 +32,7 @@ final class PeerRoleGuard {
                 + ", but the calling node's certificate only grants " + Role.describe(peer.roles());
         if (logged.size() < MAX_LOGGED_PEERS && logged.add(peer.node()))
             log.warn(
-                    "rejected a call because the calling node does not have the required role peer={} why=\"{}\"",
+                    "rejected a call because the calling node does not have the required role peer={} reason=\"{}\"",
                     peer.node(),
                     reason);
         return Optional.of(reason);

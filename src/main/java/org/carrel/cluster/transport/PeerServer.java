@@ -36,22 +36,24 @@ import org.carrel.session.access.Admission;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves the peer port, on which other nodes connect to this node with mutual TLS. ALPN selects either the agent's API
-/// or connections to sessions. The roles in a node's certificate determine what the node may request. The agent
-/// authorizes every new connection to a session, as it does for the local gateway.
+/// Serves the peer port, on which other nodes connect to this node with mutual TLS. A connection carries either API
+/// calls or session traffic, as negotiated through ALPN. The roles in the caller's certificate determine what it may
+/// request.
 ///
-/// Open connections are authorized again within a second after the view changes, and at least once a minute.
+/// The local agent authorizes every new connection to a session. The check is repeated at least once a minute, and
+/// within a second after the agent's view changes.
 public final class PeerServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerServer.class);
     private static final int BACKLOG = 1024;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
     private static final int SHUTDOWN_SECONDS = 2;
-    /// The time that HTTP requests get to finish at shutdown if no new process takes over. An interrupted POST
-    /// would be lost.
+    /// How long HTTP requests may continue during a shutdown, because an interrupted POST would be lost. This limit
+    /// does not apply when a new Carrel process takes over.
     private static final Duration REQUEST_GRACE = Duration.ofSeconds(5);
     /// The grace period at shutdown for long-lived connections, which do not end by themselves.
     private static final Duration CONNECTION_GRACE = Duration.ofSeconds(1);
-    /// A peer that still opens streams this long after GOAWAY is disconnected. Older versions ignore GOAWAY.
+    /// If a peer still opens streams this long after it was sent an HTTP/2 GOAWAY, it is disconnected. Older Carrel
+    /// versions ignore GOAWAY.
     private static final long GOAWAY_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final PeerServerLimits limits;
@@ -162,9 +164,9 @@ public final class PeerServer implements AutoCloseable {
         for (SessionStream stream : open) stream.recheckAccess(due);
     }
 
-    /// Stops accepting work because another process is taking over. API calls are aborted. Connections to sessions
-    /// continue until they end or the server is closed. New connections wait in the backlog if another process
-    /// holds the listening socket.
+    /// Stops accepting work, because a new Carrel process is taking over. API calls are aborted. Connections to
+    /// sessions continue until they end or this server is closed. If the new process has inherited the listening
+    /// socket, new connections wait in its backlog.
     public void leave() {
         drainStartNanos = System.nanoTime();
         draining = true;
@@ -178,8 +180,8 @@ public final class PeerServer implements AutoCloseable {
         if (draining) connection.close();
     }
 
-    /// Returns whether a new stream must be rejected, so that the peer retries with the process that replaces this
-    /// one.
+    /// Returns whether a new stream must be rejected because this process is shutting down. The peer then retries
+    /// with the new Carrel process.
     boolean shouldReject(Channel stream) {
         if (draining && System.nanoTime() - drainStartNanos > GOAWAY_GRACE_NANOS)
             stream.parent().close();

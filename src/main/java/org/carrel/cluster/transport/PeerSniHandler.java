@@ -7,8 +7,8 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /// Selects the TLS configuration of a new connection by its SNI server name (RFC 6066, section 3). A machine that wants
-/// to join sends a reserved name, and is passed to the `JoinServer` if this node has issued join tokens. All other
-/// clients must present a node certificate.
+/// to join the cluster sends a reserved name. If this node has issued join tokens, that connection goes to the
+/// `JoinServer`. All other clients must present a node certificate.
 final class PeerSniHandler extends AbstractSniHandler<Boolean> {
     /// The server name for join requests. Names under `.invalid` cannot exist in DNS (RFC 6761, section 6.4).
     static final String JOIN_SERVER_NAME = "join.carrel.invalid";

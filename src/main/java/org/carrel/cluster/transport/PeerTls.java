@@ -14,8 +14,8 @@ import org.carrel.cluster.trust.NodeCertificateIssuer;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.cluster.trust.Role;
 
-/// Creates Netty's mutual TLS handlers for the client or server end of peer connections. It uses the JDK's engines
-/// directly, because Netty's SSL contexts probe unused key and key store formats, which added a third of a second to
+/// Creates Netty's mutual TLS handlers for either end of a peer connection. It uses the JDK's TLS engines instead of
+/// Netty's SSL contexts. Those contexts probe key formats that Carrel does not use, which added a third of a second to
 /// every startup.
 final class PeerTls {
     static final long HANDSHAKE_SECONDS = 5;

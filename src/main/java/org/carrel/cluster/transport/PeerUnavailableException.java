@@ -1,8 +1,9 @@
 package org.carrel.cluster.transport;
 
-/// Signals that a machine is up but its Carrel process is not serving. The process refused the connection, closed it
-/// before responding, or accepts connections but does not respond yet. Usually Carrel is restarting while its sessions
-/// keep running. This exception is not used for a machine that does not respond at all.
+/// Signals that a peer's machine is up, but its Carrel process is not serving. The connection was refused, closed
+/// early, or accepted without a response. Usually Carrel is restarting there while the sessions keep running.
+///
+/// If the machine itself does not respond, a plain `PeerUnreachableException` is thrown instead.
 public final class PeerUnavailableException extends PeerUnreachableException {
     private final boolean slow;
 

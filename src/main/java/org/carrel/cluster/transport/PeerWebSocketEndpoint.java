@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PeerWebSocketEndpoint implements AutoCloseable {
     public static final String PATH = "/.carrel/door";
 
-    /// This endpoint is public, so it has its own handshake limit and cannot exhaust the limit of the peer port.
+    /// The limit on concurrent TLS handshakes over WebSocket. Anyone can reach this endpoint, so its handshakes
+    /// must not count toward the peer port's limit.
     private static final int MAX_HANDSHAKES = 16;
 
     private final PeerServer server;

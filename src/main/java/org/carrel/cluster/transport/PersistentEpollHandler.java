@@ -8,12 +8,13 @@ import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoOps;
 
-/// Wraps Netty's epoll handler so that a socket stays registered while it is not interested in any event.
+/// Wraps Netty's epoll handler to work around a bug in Netty 4.2.18 (netty/netty#16689).
 ///
-/// Netty 4.2.18 deregisters such a socket and cannot register it again (netty/netty#16689). A socket whose input has
-/// ended would then fail and lose pending data as soon as it resumes reading or waits to write. This wrapper keeps the
-/// socket registered in edge-triggered mode with no events, so that a hang-up wakes the event loop only once. See
-/// epoll_ctl(2).
+/// Netty deregisters a socket that waits for no events, and cannot register it again. This affects a socket whose input
+/// has ended: when it resumes reading or waits to write, it fails and loses pending data.
+///
+/// This wrapper keeps such a socket registered. It uses edge-triggered mode, so that a hang-up wakes the event loop
+/// only once. See epoll_ctl(2).
 public final class PersistentEpollHandler implements IoHandler {
     private final IoHandler epoll;
 

@@ -10,20 +10,23 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs an unreachable peer once, however many feeds poll it. An outage starts with one INFO line, and gets one
-/// warning if it lasts. Thread-safe.
+/// Logs each outage of a peer only once, even if several polling tasks (feeds) notice it. The start of an outage is
+/// logged at INFO level. If the outage persists, one warning follows. This class is thread-safe.
 public final class ReachabilityLog {
     private static final Logger log = LoggerFactory.getLogger(ReachabilityLog.class);
-    /// Nodes start in any order, and the first start of a version takes a minute or two.
+    /// How long to wait for the first contact with a peer before logging a warning. Nodes start in any order, and a
+    /// new Carrel version takes a minute or two to start for the first time.
     static final Duration START_GRACE = Duration.ofMinutes(2);
-    /// Long enough to reconnect to a peer that is being upgraded.
+    /// How long contact with a peer may be lost before a warning is logged. This is long enough to reconnect to a
+    /// peer that is being upgraded.
     static final Duration RECONNECT_GRACE = Duration.ofSeconds(5);
 
     private final LongSupplier nanos;
     private final Map<SocketAddress, PeerState> peers = new HashMap<>();
 
     private static final class PeerState {
-        /// The outage lasts until each of these feeds has had a response or has stopped.
+        /// The names of the polling tasks that currently cannot reach the peer. The outage ends when this set
+        /// is empty.
         final Set<String> failing = new HashSet<>();
 
         boolean reached;
@@ -69,7 +72,7 @@ public final class ReachabilityLog {
         log.warn("peer is unreachable peer={} for_s={} cause=\"{}\"", address, lasted.toSeconds(), cause.getMessage());
     }
 
-    /// Records that the feed no longer polls this peer.
+    /// Records that the named polling task no longer polls the peer.
     public synchronized void stopped(SocketAddress address, String feed) {
         PeerState peer = peers.get(address);
         if (peer == null) return;

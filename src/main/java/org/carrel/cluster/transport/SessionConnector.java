@@ -48,7 +48,8 @@ public final class SessionConnector implements AutoCloseable {
                 it -> new RemoteConnections(loop, epoll ? EpollSocketChannel.class : NioSocketChannel.class, it));
     }
 
-    /// @param client the client of a front, which is recorded for display
+    /// Opens a connection to a session.
+    /// @param client the client that connected through a TCP front; recorded for display
     public Future<Channel> open(
             Open open, Optional<SocketOwner> owner, Optional<FrontClient> client, ChannelHandler handler) {
         return switch (open.carrier()) {
@@ -64,7 +65,7 @@ public final class SessionConnector implements AutoCloseable {
         };
     }
 
-    /// Requests a notification from a session that has reached its connection limit.
+    /// Asks to be notified when a session that has reached its connection limit has room again.
     /// @param waited how long the client has already waited
     /// @return a future that completes when capacity may be free or no notification is possible; cancel it to stop
     ///     waiting

@@ -31,9 +31,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The server end of a stream to a local session. It reads the header, has the agent authorize the request, connects to
-/// the workload, responds with `OPEN` and then relays bytes. Otherwise, it sends another status byte and ends the
-/// stream. For a capacity request, the status byte is sent when capacity may be free.
+/// Handles a stream from another node to a local session. The handler reads the header, has the agent authorize the
+/// request, and connects to the workload. It then sends the status `OPEN` and relays bytes. If a step fails, it sends
+/// an error status and ends the stream.
+///
+/// A stream can instead ask to be notified of free capacity. Its status is then sent when the workload may have room.
 final class SessionStream extends ChannelInboundHandlerAdapter {
     /// Only gateways may open session streams, because only gateways act on behalf of users.
     static final Set<Role> ALLOWED_ROLES = Set.of(Role.GATEWAY);
@@ -93,7 +95,7 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
             Optional<SessionStreamHeader> header = SessionStreamHeader.read(headerBuffer);
             header.ifPresent(whole -> authorize(context, whole));
         } catch (IOException invalid) {
-            log.info("rejected an invalid stream header peer={} why=\"{}\"", peer.node(), invalid.getMessage());
+            log.info("rejected an invalid stream header peer={} reason=\"{}\"", peer.node(), invalid.getMessage());
             refuse(context, SessionStreamStatus.BAD, RejectionReason.PREFACE);
         }
     }
@@ -143,8 +145,8 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
         onLoop(context, () -> refuse(context, status, RejectionReason.ADMISSION));
     }
 
-    /// Looks up the expected socket owner and then connects. The lookup accesses files, so it must not run on an
-    /// event loop.
+    /// Looks up which system user should own the session's socket, and then connects. The lookup accesses files, so
+    /// it must not run on an event loop.
     private void onAuthorized(ChannelHandlerContext context, SessionStreamHeader header, Verdict.Open open) {
         if (!(open.carrier() instanceof SessionRoute.Local(Endpoint endpoint))) {
             // A node never forwards a stream to a third node.
@@ -287,14 +289,15 @@ final class SessionStream extends ChannelInboundHandlerAdapter {
         return Unpooled.wrappedBuffer(new byte[] {(byte) status.code()});
     }
 
-    /// Returns whether this is an HTTP stream that received data within the given time. Older requests are long
-    /// polls or streaming responses.
+    /// Returns whether this is an HTTP stream that received data within the given time. A stream that has been
+    /// quiet for longer is assumed to carry a long poll or a streaming response.
     boolean hasRequestWithin(Duration last) {
         return http && System.nanoTime() - lastReadNanos < last.toNanos();
     }
 
-    /// Checks on each tick that access is still allowed. The stream is closed only after two failed checks in a
-    /// row, so that a stopping session can finish short responses.
+    /// Checks that the user may still access the session. The peer server calls this method every second. The
+    /// stream is closed only after two failed checks in a row, so that a stopping session can finish short
+    /// responses.
     /// @param due whether the permissions may have changed
     void recheckAccess(boolean due) {
         Lease held = lease;

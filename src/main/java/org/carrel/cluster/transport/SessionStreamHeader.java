@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// n bytes  JSON in UTF-8: {"session": "<id>", "user": "<name>", "kind": "http|websocket|tcp"}
 /// ```
 ///
-/// A front adds `"client"`, an object with the connection's `"id"`, the `"gateway"` name and a human-readable
+/// The session's node responds with one `SessionStreamStatus` byte. It trusts an authenticated gateway to name the
+/// user, but checks the user's access itself.
+///
+/// A TCP front adds `"client"`, an object with the connection's `"id"`, the `"gateway"` name and a human-readable
 /// `"address"`.
 ///
-/// A header with `"waited": <ms>` requests a notification instead of a connection. The server responds with `ROOM` when
-/// capacity may be free, starting with the client that has waited longest. Closing the stream cancels the request.
-///
-/// The server's response is a single `SessionStreamStatus` byte. The connection's certificate authenticates the calling
-/// node. The server trusts a gateway to name the user, but checks the user's access itself.
+/// A header with `"waited": <ms>` requests a notification instead of a connection. When capacity may be free, the node
+/// sends `ROOM`, first to the client that has waited longest. Closing the stream cancels the request.
 public record SessionStreamHeader(
         SessionId session, Owner user, Traffic kind, Optional<FrontClient> client, Optional<Duration> waited) {
     public static final int MAX_JSON_BYTES = 1024;

@@ -14,8 +14,8 @@ import org.carrel.session.access.ServerGreeting;
 /// Waits for a workload's greeting before passing the connection to the caller. The caller must already hold a permit
 /// from `ConnectionLimiters`.
 final class WorkloadGreeting implements WorkloadConnector.Callback {
-    /// A healthy Rserve sends its greeting in 2 ms. After this timeout, it has either dropped the connection or
-    /// hung.
+    /// How long to wait for a workload's greeting. A healthy Rserve sends it in 2 ms, so a timeout means that
+    /// Rserve has hung or dropped the connection.
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final ConnectionLimiters connectionLimiters;

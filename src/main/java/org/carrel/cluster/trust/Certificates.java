@@ -32,15 +32,18 @@ import org.carrel.domain.machine.NodeId;
 
 /// Creates a cluster's X.509 certificates (RFC 5280).
 ///
-/// The CA certificate has the subject `CN=<cluster>`, can sign only node certificates (path length 0), and is valid for
-/// 20 years.
+/// The CA certificate has the subject `CN=<cluster>` and is valid for 20 years. It can sign only node certificates
+/// (path length 0).
 ///
-/// A node certificate has the subject `CN=<node id>,O=<cluster>`, serves for both server and client authentication, and
-/// is valid for 90 days. Its alternative names are `urn:carrel:node:<node id>` and one `urn:carrel:role:<role>` per
-/// role. A node that cannot sign also has one `urn:carrel:invited:<role>` per role that it may request on renewal.
+/// A node certificate has the subject `CN=<node id>,O=<cluster>` and is valid for 90 days. It authenticates the node as
+/// both server and client, and has these alternative names:
 ///
-/// Certificates are backdated by a day, because the clocks of small machines are wrong until they have reached a time
-/// server.
+/// - `urn:carrel:node:<node id>`
+/// - `urn:carrel:role:<role>` for each current role
+/// - `urn:carrel:invited:<role>` for each role that the node's join token allowed, which the node may request on
+///   renewal
+///
+/// Certificates are backdated by a day, because a small machine's clock is wrong until it has contacted a time server.
 final class Certificates {
     static final String NODE_NAME = "urn:carrel:node:";
     static final String ROLE_NAME = "urn:carrel:role:";
@@ -77,7 +80,8 @@ final class Certificates {
         return ofNode(issuer, node, roles, key, now.minus(BACKDATING), now.plus(NODE_VALIDITY));
     }
 
-    /// Creates the certificate of a node that joined with a token and cannot sign.
+    /// Creates the certificate of a node that joined with a token. Such a node does not have the cluster's private
+    /// key.
     static X509Certificate ofInvited(ClusterKey issuer, Peer invited, PublicKey key, Instant now) throws IOException {
         GeneralNames names = names(invited.node(), invited.roles(), invited.invitedFor());
         return ofNode(issuer, invited.node(), names, key, now.minus(BACKDATING), now.plus(NODE_VALIDITY));

@@ -37,7 +37,7 @@ import org.carrel.base.file.AtomicFile;
 ///
 /// The directory has mode 0700 and the files have mode 0600. All belong to the user who starts Carrel.
 public final class ClusterKey {
-    /// The purpose for deriving the key with which nodes recognize each other's announcements.
+    /// The `purpose` argument for deriving the key that authenticates the nodes' mDNS announcements.
     public static final String CALLSIGNS = "callsigns";
 
     static final int SECRET_BYTES = 32;
@@ -149,8 +149,8 @@ public final class ClusterKey {
         return key.isPresent();
     }
 
-    /// Returns the peer addresses (`host:port`) of nodes that can issue certificates. The list is empty if this
-    /// node can.
+    /// Returns the peer addresses (`host:port`) of the nodes that can renew this node's certificate. The list is
+    /// empty if this node signs its own certificate.
     public List<String> issuers() {
         return issuers;
     }
@@ -172,8 +172,9 @@ public final class ClusterKey {
         return cluster;
     }
 
-    /// Returns the directory's files for a backup. The result must be kept secret.
-    /// @return an empty map if this node cannot sign, because its files cannot be used to set up another node
+    /// Returns the files of the key directory for a backup. The result must be kept secret.
+    /// @return an empty map if this node lacks the cluster's private key. Without that key, the files cannot set up
+    ///     another node
     public Map<String, byte[]> files() throws IOException {
         return key.isEmpty() || secret.isEmpty()
                 ? Map.of()
@@ -195,9 +196,9 @@ public final class ClusterKey {
         }
     }
 
-    /// Derives a shared key for one purpose. Except for `CALLSIGNS`, only nodes that may be gateways can derive
-    /// keys.
-    /// @return the 32-byte HMAC-SHA256 of the purpose, or empty if this node lacks the secret
+    /// Derives a key for one purpose from the cluster secret. Only nodes that may act as gateways have that secret.
+    /// The key for `CALLSIGNS` is available on every node.
+    /// @return the 32-byte HMAC-SHA256 of the purpose, or empty if this node cannot derive it
     public Optional<byte[]> tryDerive(String purpose) {
         if (secret.isEmpty()) return purpose.equals(CALLSIGNS) ? callsigns : Optional.empty();
         return Optional.of(Digests.hmacSha256(secret.get()).doFinal(purpose.getBytes(StandardCharsets.UTF_8)));

@@ -16,18 +16,19 @@ import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Holds this node's cluster credentials: the cluster key, the node's identity and its certificate. Until this object
-/// is closed, a background thread checks once a minute whether the certificate needs renewal. A node that cannot sign
-/// asks another node to renew it (see `setRenewal`).
+/// Holds this node's cluster credentials: the cluster key, the node's identity and its certificate.
 ///
-/// The certificate contains the node's configured roles, and is replaced as soon as they change. If another node must
-/// sign it, the old certificate stays in use until then, and roles that the join token did not allow are refused.
+/// A background thread checks once a minute whether the certificate needs renewal. The certificate lists the node's
+/// roles, so it is also replaced as soon as the configured roles change.
+///
+/// A node without the cluster's private key asks another node to sign the new certificate (see `setRenewal`), and uses
+/// the old one meanwhile. Such a node can get only the roles that its join token allowed.
 ///
 /// The node's directory contains `id` and `certificate.pem` (the key and certificate), both with mode 0600.
 public final class ClusterTrust implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterTrust.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
-    /// The check interval while the certificate's roles differ from the configured roles.
+    /// The interval between renewal attempts while the certificate's roles differ from the configured roles.
     private static final Duration ROLE_CHANGE_CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private final ClusterKey key;
@@ -46,7 +47,7 @@ public final class ClusterTrust implements AutoCloseable {
     };
     private boolean renewalFails;
 
-    /// Gets the next certificate signed by another node.
+    /// Asks another node to sign this node's next certificate.
     @FunctionalInterface
     public interface Renewal {
         /// @param request the certificate signing request, in DER
@@ -140,17 +141,19 @@ public final class ClusterTrust implements AutoCloseable {
         return revokedNodes;
     }
 
-    /// Returns the issuer of other nodes' certificates, or empty if this node cannot sign.
+    /// Returns the issuer of other nodes' certificates, or empty if this node lacks the cluster's private key.
     public Optional<NodeCertificateIssuer> issuer() {
         return issuer;
     }
 
-    /// Returns the stored peer addresses (`host:port`) to ask for a renewal, in addition to any discovered nodes.
+    /// Returns the stored addresses (`host:port`) of nodes that can renew this node's certificate. Renewal also
+    /// tries any nodes that have been discovered.
     public List<String> issuers() {
         return key.issuers();
     }
 
-    /// Sets how a node that cannot sign renews its certificate. Renewal fails until this has been called.
+    /// Sets how this node requests a new certificate from other nodes. A node without the cluster's private key
+    /// cannot renew its certificate until this method has been called.
     public void setRenewal(Renewal by) {
         renewal = by;
     }

@@ -10,8 +10,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// A key manager that always presents the node's current certificate, so that a renewal needs no restart. A handshake
-/// requests the key and the certificate separately, so the alias identifies the matching pair.
+/// A key manager that always presents the node's current certificate, so that a renewal takes effect without restarting
+/// Carrel.
+///
+/// A handshake requests the key and the certificate separately, and a renewal may happen in between. Each certificate
+/// therefore has its own alias, which also selects the matching key.
 final class CurrentCertificateKeys extends X509ExtendedKeyManager {
     private final Supplier<NodeCredentials> current;
     private final X509Certificate[] issuerChain;

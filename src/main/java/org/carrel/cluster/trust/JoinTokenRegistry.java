@@ -12,9 +12,11 @@ import java.util.Set;
 import org.carrel.base.Digests;
 import org.carrel.base.RandomBytes;
 
-/// Tracks the join tokens that this node has issued, storing only digests of their secrets. Each token admits one
-/// machine until it expires. Used and expired tokens are remembered for a day, so that errors can be specific. All
-/// tokens are lost on restart. This class is thread-safe.
+/// Tracks the join tokens that this node has issued. Each token admits one machine. Only digests of the secrets are
+/// stored, and all tokens are lost when Carrel restarts.
+///
+/// Used and expired tokens are remembered for a day, so that a rejection can give the exact reason. This class is
+/// thread-safe.
 public final class JoinTokenRegistry {
     /// The maximum number of tokens that are valid at the same time.
     static final int MAX_VALID_TOKENS = 20;

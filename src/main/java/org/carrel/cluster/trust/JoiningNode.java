@@ -16,8 +16,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.carrel.domain.machine.NodeId;
 
-/// A machine that is joining a cluster with a token. The server must present a node certificate from the cluster whose
-/// fingerprint is in the token, so there is no trust on first use.
+/// A machine that is joining a cluster with a token. The token contains the cluster's fingerprint, against which the
+/// machine verifies the node that it contacts. Joining therefore does not rely on trust on first use.
 public final class JoiningNode {
     private final JoinToken token;
     private final NodeIdentity identity;

@@ -45,8 +45,8 @@ record MachineFingerprint(Optional<String> machineId, Set<String> hardware) {
         return new MachineFingerprint(text(root.resolve("etc/machine-id")).map(it -> hash("machine-id", it)), hardware);
     }
 
-    /// Returns whether both fingerprints may belong to the same machine. Adding a network card or reinstalling the
-    /// system does not change the machine. If nothing can be compared, the result is true.
+    /// Returns whether both fingerprints may belong to the same machine. They still match after a network card is
+    /// added or the operating system is reinstalled. If they have no comparable identifiers, the result is true.
     boolean mayBeSameMachine(MachineFingerprint before) {
         if (!hardware.isEmpty() && !before.hardware.isEmpty())
             return hardware.stream().anyMatch(before.hardware::contains);

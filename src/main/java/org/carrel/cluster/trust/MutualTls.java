@@ -11,8 +11,10 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.carrel.domain.machine.NodeId;
 
-/// Mutual TLS 1.3 between nodes. An instance stays usable when the node's certificate is renewed. TLS sessions can be
-/// resumed for up to ten minutes, so callers must call `peer` after every handshake.
+/// Mutual TLS 1.3 between nodes. An instance stays usable when the node's certificate is renewed.
+///
+/// A TLS session can be resumed for up to ten minutes, and resumption skips the certificate check. Always call `peer`
+/// after a handshake to verify the other node.
 public final class MutualTls {
     private static final int RESUMED_FOR_SECONDS = 600;
     private static final int MAX_CACHED_SESSIONS = 4096;
@@ -33,8 +35,8 @@ public final class MutualTls {
         }
     }
 
-    /// Returns the underlying context. Unlike those from `engine`, engines created directly from it must be
-    /// configured to require a client certificate.
+    /// Returns the underlying SSL context. If you create an engine directly from it, configure the engine to
+    /// require a client certificate. The `engine` methods do this automatically.
     public SSLContext context() {
         return context;
     }

@@ -10,8 +10,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.carrel.domain.machine.NodeId;
 
-/// Issues node certificates on a node that has the cluster's private key. A new machine authenticates with a single-use
-/// token, and an existing node with its current certificate. This class is thread-safe.
+/// Issues node certificates, which requires the cluster's private key. A joining machine authenticates with a
+/// single-use token. An existing node authenticates with its current certificate. This class is thread-safe.
 public final class NodeCertificateIssuer {
     private final ClusterKey key;
     private final SSLContext joinContext;

@@ -14,8 +14,8 @@ import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's ID, which is generated once and bound to the machine. A machine that boots from a cloned disk therefore
-/// gets a new ID. The file `id` has these lines:
+/// This node's ID, which is generated once and stored with a fingerprint of the machine. If the disk is cloned, the
+/// fingerprint does not match on the clone, which then gets a new ID. The file `id` has these lines:
 ///
 /// ```
 /// node <16 hex digits>
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// hardware <16 hex digits>       any number of times
 /// ```
 ///
-/// @param copiedFrom the ID found on a disk that was cloned from another machine; otherwise empty
+/// @param copiedFrom the original node's ID if the disk was cloned; otherwise empty
 public record NodeIdentity(NodeId id, Optional<NodeId> copiedFrom) {
     private static final Logger log = LoggerFactory.getLogger(NodeIdentity.class);
     private static final String FILE = "id";

@@ -35,7 +35,7 @@ public record NodeRevocations(Map<String, Entry> entries) {
                 .forEach(each -> Require.matching(ID, each, "a revocation ID")));
     }
 
-    /// Creates the record for a decision from an earlier version.
+    /// Creates the record for a revocation or re-admission that came from an earlier Carrel version.
     public static NodeRevocations unordered(RevocationDecision word) {
         return new NodeRevocations(Map.of(idOfUnordered(word), new Entry(word, List.of(), Optional.empty())));
     }
@@ -53,8 +53,10 @@ public record NodeRevocations(Map<String, Entry> entries) {
                 .toList();
     }
 
-    /// Returns whether a revocation has been lifted. Entries from earlier versions are ordered only by time. They
-    /// can replace each other, but never an entry from this version.
+    /// Returns whether a revocation has been lifted. Normally, a re-admission must name the revocation's ID.
+    ///
+    /// Entries from earlier Carrel versions name no IDs, so among them the latest entry wins. Such an entry never
+    /// lifts a revocation that this version made.
     private boolean isLifted(String id, Entry revocation) {
         if (entries.values().stream().anyMatch(other -> other.lifts().contains(id))) return true;
         if (revocation.signature().isPresent()) return false;
@@ -65,7 +67,7 @@ public record NodeRevocations(Map<String, Entry> entries) {
                                 && other.word().at() > revocation.word().at());
     }
 
-    /// Returns whether an older node has merely forwarded a decision that an upgraded node made.
+    /// Returns whether an entry from an older node is only a forwarded copy of an upgraded node's entry.
     private boolean isEcho(Entry unordered) {
         return entries.values().stream()
                 .anyMatch(other -> other.signature().isPresent()
@@ -90,7 +92,8 @@ public record NodeRevocations(Map<String, Entry> entries) {
                 .orElse(0);
     }
 
-    /// Two entries with one ID can differ only in the encoding of their signatures, or in the node's name.
+    /// Returns the entries of both records. For a duplicate ID, one entry is enough: the two can differ only in the
+    /// encoding of their signatures or in the node's name.
     NodeRevocations merged(NodeRevocations other) {
         Map<String, Entry> both = new HashMap<>(entries);
         other.entries.forEach(

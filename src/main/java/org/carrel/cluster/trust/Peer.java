@@ -11,7 +11,7 @@ import org.carrel.domain.machine.NodeId;
 
 /// The identity of a node, as stated in its certificate.
 /// @param roles the node's current roles
-/// @param invitedFor the roles that the node may request on renewal, if it cannot sign its own certificate
+/// @param invitedFor the roles that the node may request when another node renews its certificate
 public record Peer(NodeId node, Set<Role> roles, Set<Role> invitedFor) {
     private static final int MAX_ALTERNATIVE_NAMES = 16;
     private static final int URI = 6;

@@ -20,8 +20,9 @@ import javax.net.ssl.SSLSession;
 import org.carrel.cluster.trust.PeerRefusals.Cause;
 import org.carrel.domain.machine.NodeId;
 
-/// Accepts a peer if its certificate was signed by this cluster, is currently valid, has a required role and belongs to
-/// a node that is not revoked. Host names and IP addresses are not checked, because a node may have any.
+/// Verifies a peer's certificate. The certificate must be signed by this cluster, be currently valid, and contain a
+/// required role. The peer must not be revoked. Host names and IP addresses are not checked, because they do not
+/// identify a node.
 final class PeerCertificateVerifier extends ChainTrustManager {
     private final X509Certificate cluster;
     private final Set<Role> requiredRoles;
@@ -29,7 +30,7 @@ final class PeerCertificateVerifier extends ChainTrustManager {
     private final PeerRefusals peerRefusals;
     private final Predicate<NodeId> isRevoked;
 
-    /// @param requiredRoles the roles of which the peer must have at least one
+    /// @param requiredRoles the peer must have at least one of these roles
     PeerCertificateVerifier(
             X509Certificate cluster,
             Set<Role> requiredRoles,

@@ -52,7 +52,7 @@ public final class PeerRefusals {
         long times = counts.incrementAndGet(cause.ordinal());
         if (isPowerOfTen(times))
             log.warn(
-                    "peer connection refused cause={} times={} peer=\"{}\" why=\"{}\"",
+                    "peer connection refused cause={} times={} peer=\"{}\" reason=\"{}\"",
                     cause.word(),
                     times,
                     sanitize(subject),

@@ -14,15 +14,16 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/// A TLS engine that fails on the next read or write after the peer has been revoked, or on the next write after the
-/// connection has become stale. It is meant for libraries that manage their own connections.
+/// A TLS engine that lets Carrel abort connections that a library manages. If the peer is revoked, the next read or
+/// write fails. If the connection becomes stale, the next write fails.
 final class RevocationAwareSslEngine extends SSLEngine {
     private final SSLEngine engine;
     private final RevokedNodeList revokedNodes;
     private final BooleanSupplier isStale;
     private volatile long checkedVersion;
 
-    /// @param isStale tested before each write only, because a connection that receives nothing costs nothing
+    /// @param isStale tests before each write whether to abort the connection. Reads need no test, because waiting
+    ///     on a stale connection costs nothing
     RevocationAwareSslEngine(SSLEngine engine, RevokedNodeList revokedNodes, BooleanSupplier isStale) {
         super(engine.getPeerHost(), engine.getPeerPort());
         this.engine = engine;
@@ -31,7 +32,8 @@ final class RevocationAwareSslEngine extends SSLEngine {
         this.checkedVersion = revokedNodes.version();
     }
 
-    /// Checks the peer only if the revocation list has changed. A later handshake performs its own check.
+    /// Throws an exception if the peer has been revoked. The check runs only after the revocation list has changed.
+    /// An unfinished handshake passes, because the handshake checks for revocation itself.
     private void checkNotRevoked() throws SSLException {
         long now = revokedNodes.version();
         if (now == checkedVersion) return;

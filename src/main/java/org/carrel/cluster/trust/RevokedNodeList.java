@@ -24,10 +24,10 @@ import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The nodes that have been revoked. Every revocation and re-admission is signed with the cluster key, so any node may
-/// pass them on, but only a node with the key can make them. A change takes effect at once, even on a full disk.
+/// The nodes that have been revoked. Every revocation and re-admission is signed with the cluster key. Only a node with
+/// that key can create one, but any node can forward it. A change takes effect immediately, even on a full disk.
 ///
-/// The list is empty until [#attachTo] is called, which must happen before the node accepts peers.
+/// The list is empty until [#attachTo] is called. Call that method before this node accepts peer connections.
 public final class RevokedNodeList {
     /// The maximum number of listed nodes, including those that were admitted again.
     static final int MAX_NODES = 1_000;
@@ -103,7 +103,7 @@ public final class RevokedNodeList {
         return decisionFor(node).filter(RevocationDecision::out).isPresent();
     }
 
-    /// Returns the decision that is in force for the node.
+    /// Returns the revocation or re-admission that currently applies to the node.
     public Optional<RevocationDecision> decisionFor(NodeId node) {
         return Optional.ofNullable(decisions.get(node));
     }
@@ -113,7 +113,7 @@ public final class RevokedNodeList {
         return version;
     }
 
-    /// Returns the current decision for each listed node, including nodes that were admitted again.
+    /// Returns the current revocation or re-admission of each node that has ever been revoked.
     public Collection<RevocationDecision> decisions() {
         return List.copyOf(decisions.values());
     }

@@ -13,7 +13,8 @@ import javax.net.ssl.TrustManager;
 /// avoided, because it probes keys and key stores on first use, which adds a third of a second to every startup.
 final class SslEngines {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
-    /// The faster cipher comes first, because both are secure for longer than a cluster's lifetime.
+    /// The cipher suites, fastest first. Speed decides the order, because both suites will stay secure beyond a
+    /// cluster's lifetime.
     private static final String[] CIPHERS = {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"};
 
     private SslEngines() {}

@@ -3,8 +3,8 @@ package org.carrel.cluster.view;
 import java.time.Instant;
 import java.util.Optional;
 
-/// A process that a user started directly in an attached server, and that runs on a node in addition to Carrel's
-/// sessions.
+/// A process that a user started outside Carrel, by signing in directly to a server such as RStudio Server. It runs on
+/// a node alongside Carrel's sessions.
 /// @param account the system account that owns the process
 /// @param cpuPercent the CPU usage of the process tree since the previous sample, as a percentage of one core
 /// @param memoryBytes the proportional set size of the process tree

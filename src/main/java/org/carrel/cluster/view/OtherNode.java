@@ -14,11 +14,11 @@ import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 
-/// Another node of the cluster, as this node sees it.
-/// @param address the host and port of the node's membership protocol
-/// @param phi the failure detector's value, or empty if this node does not monitor that node; each node is monitored by
-///     at most nine others
-/// @param hint the node's latest report about itself, or empty if none has arrived
+/// A peer in the cluster, as the local node sees it.
+/// @param address the host and port of the peer's membership protocol
+/// @param phi the failure detector's value, or empty if the local node does not monitor the peer. At most nine nodes
+///     monitor each peer
+/// @param hint the peer's latest report about itself, or empty if none has arrived
 public record OtherNode(NodeId id, NodeName name, String address, State state, Optional<Phi> phi, Optional<Hint> hint) {
 
     public enum State {
@@ -27,10 +27,10 @@ public record OtherNode(NodeId id, NodeName name, String address, State state, O
         UP,
         /// The node is up but accepts no new sessions.
         DRAINING,
-        /// Some nodes report that the node is not responding. No new sessions are placed on it.
+        /// The node is not responding to some of its peers. It receives no new sessions.
         SUSPECT,
-        /// All nodes that monitor the node report that it is not responding. It stays listed until it returns
-        /// or is removed, because its sessions may still be running.
+        /// The node is not responding to any of the peers that monitor it. Its sessions may still be running,
+        /// so the node stays listed until it returns or is removed.
         UNREACHABLE,
         /// The node is leaving the cluster voluntarily.
         LEAVING;

@@ -13,8 +13,8 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable map of a view's sessions by ID, with indexes by owner and by key. The cost of updating a table, or of
-/// comparing it with an earlier version, depends only on the number of changes.
+/// An immutable map of sessions by ID, with indexes by owner and by session key. Updating a table or comparing two
+/// versions takes time in proportion to the changes, regardless of the table's size.
 public final class SessionTable extends AbstractMap<SessionId, Session> {
     public static final SessionTable EMPTY =
             new SessionTable(HashTrie.empty(), new Index<>(), new Index<>(), HashTrie.empty());

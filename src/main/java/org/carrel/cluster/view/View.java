@@ -35,7 +35,7 @@ public record View(
         sessions = SessionTable.of(sessions);
     }
 
-    /// Creates a view without absent members.
+    /// Creates a view in which no known cluster node is missing (`absent` is empty).
     public View(
             long version,
             Map<SessionId, Session> sessions,
@@ -85,8 +85,8 @@ public record View(
         return Optional.ofNullable(sessions.get(id));
     }
 
-    /// Returns since when the session's node has been unreachable, or empty if the node responds. The information
-    /// about such a session dates from that time, and requests to the session fail.
+    /// Returns the time of the last report from the session's node if that node is unreachable, and empty
+    /// otherwise. The view shows such a session as it was at that time, and requests to the session fail.
     public Optional<Instant> unreachableSince(Session session) {
         return isHere(session.node())
                 ? Optional.empty()
@@ -99,8 +99,8 @@ public record View(
                 .filter(session -> unreachableSince(session).isEmpty());
     }
 
-    /// Returns the key's live session. There can be two, if the user started another session while the first one's
-    /// node was unreachable. A reachable session is preferred, and then the newer one.
+    /// Returns the live session with this session key. Two can exist if the user started a replacement while the
+    /// original's node was unreachable. In that case, a reachable session is preferred, and then the newer one.
     public Optional<Session> live(SessionKey key) {
         return table().ofKey(key)
                 .filter(session -> session.state().isLive())

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Holds the current view and notifies its readers of changes. One thread publishes views, and any thread can read
 /// them.
 public final class ViewPublisher implements Views, AutoCloseable {
-    /// The maximum number of concurrent readers. Each open page is one reader. The value exceeds the gateway's
-    /// limits for event streams (8,192) and page requests (1,000), so that Carrel's internal readers are never
-    /// refused.
+    /// The maximum number of concurrent subscribers to the view. Each open page is one subscriber. The gateway
+    /// allows 8,192 event streams and 1,000 page requests, so room always remains for Carrel's internal
+    /// subscribers.
     public static final int MAX_FOLLOWERS = 10_000;
 
     private final Set<BufferedFeed<View>> followers = ConcurrentHashMap.newKeySet();
@@ -98,8 +98,8 @@ public final class ViewPublisher implements Views, AutoCloseable {
         for (List<OwnersFeed> feeds : feedsByOwner.values()) feeds.forEach(OwnersFeed::close);
     }
 
-    /// A feed that is woken only by changes that affect one owner. On a timeout, it also returns the current view,
-    /// unless the reader has already received that view.
+    /// A feed that wakes its reader only for changes that affect one session owner. Other changes are delivered
+    /// when the reader's wait times out.
     private final class OwnersFeed implements Feed<View> {
         private final Owner owner;
         private final BufferedFeed<View> woken = new BufferedFeed<>(this::leave);

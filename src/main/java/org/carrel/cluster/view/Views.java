@@ -3,16 +3,17 @@ package org.carrel.cluster.view;
 import org.carrel.base.http.Feed;
 import org.carrel.domain.user.Owner;
 
-/// Provides the current view. Getting it is a single volatile read, so event loops may do so.
+/// Provides this node's view of the cluster. Getting the current view is a single volatile read, which is safe on an
+/// event loop.
 public interface Views {
     View current();
 
     /// Returns a feed of the current view and all later views. A slow reader skips to the newest view.
     Feed<View> follow();
 
-    /// Returns a feed for a page that shows one owner's sessions. The reader is woken when those sessions change or
-    /// are sampled, and when a node changes state. Other changes may be delivered only when the reader's timeout
-    /// expires.
+    /// Returns a feed of views for a page that shows one owner's sessions. The reader wakes when one of those
+    /// sessions changes, one gets a new usage sample, or a node changes state. Other changes may arrive only when
+    /// the reader's timeout expires.
     default Feed<View> follow(Owner owner) {
         return follow();
     }

@@ -24,8 +24,8 @@ import org.carrel.domain.user.Principal;
 public interface AppCatalog {
     List<Entry> entries();
 
-    /// Returns the IDs of all entries. Every placement step calls this method, so implementations should not check
-    /// whether the apps can start.
+    /// Returns the IDs of all apps. This method is called at every step of placing a session, so it must be fast.
+    /// Implementations should skip the check of whether each app can start.
     default Set<AppId> ids() {
         return entries().stream().map(entry -> entry.app().id()).collect(Collectors.toSet());
     }
@@ -40,8 +40,8 @@ public interface AppCatalog {
         return find(id).map(Entry::app);
     }
 
-    /// Returns the app as this particular session would run it on this node. For a published app, the session's
-    /// name can select another version.
+    /// Returns the app that a session with this key would run on this node. For a published app, the session's name
+    /// can select a version other than the live one.
     default Optional<Entry> find(SessionKey key) {
         return find(key.app());
     }
@@ -53,7 +53,7 @@ public interface AppCatalog {
     }
 
     /// Returns who may read the log of a published app's session, even if the app was deleted.
-    /// @return empty for other sessions, whose log belongs to their user
+    /// @return empty if the app is not a published app. The log then belongs to the session's user
     default Optional<LogReaders> logReaders(Session session) {
         return Optional.empty();
     }
@@ -81,7 +81,7 @@ public interface AppCatalog {
         return GroupRules.NONE.of(app, user, Set.of());
     }
 
-    /// Returns the group whose shared limit this user's sessions count toward, if any.
+    /// Returns the user's quota group, if any. The user's sessions count toward that group's shared limit.
     default Optional<String> quotaGroup(Owner user) {
         return Optional.empty();
     }

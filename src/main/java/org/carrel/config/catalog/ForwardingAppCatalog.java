@@ -9,8 +9,9 @@ import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.user.Owner;
 
-/// The base of catalogs that change or add to the entries of another catalog. It forwards the queries about apps'
-/// settings. Queries about sessions keep their defaults, which depend on the subclass's entries.
+/// The base class of catalogs that wrap another catalog to change or add apps. Queries about app settings go to the
+/// wrapped catalog. Queries about sessions use the default methods of `AppCatalog`, which work on the subclass's
+/// entries.
 public abstract class ForwardingAppCatalog implements AppCatalog {
     protected final AppCatalog delegate;
 

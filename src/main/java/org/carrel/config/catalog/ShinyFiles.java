@@ -34,8 +34,8 @@ public record ShinyFiles(Kind kind, List<Path> files) {
     public static final String EXPECTED_FILES =
             "app.R, nor ui.R and server.R, nor an R Markdown document with `runtime: shiny` in its header";
 
-    /// The maximum number of directory entries searched for documents and unusual capitalizations. Files with
-    /// standard names are found in a directory of any size.
+    /// The maximum number of directory entries to scan for documents and for unusually capitalized names such as
+    /// `App.R`. Standard names such as `app.R` need no scan, so the limit does not affect them.
     private static final int MAX_ENTRIES = 10_000;
     /// The number of bytes at the start of a document that are searched for its header.
     private static final int MAX_HEADER_BYTES = 16 << 10;
@@ -66,8 +66,8 @@ public record ShinyFiles(Kind kind, List<Path> files) {
         return new ShinyFiles(shiny.isEmpty() ? Kind.NONE : Kind.QUARTO, shiny);
     }
 
-    /// Returns the files that `in` examines, without opening them. If the files have the standard names, the
-    /// directory is not listed.
+    /// Lists the files that determine the type of Shiny app, without opening them. Standard names such as `app.R`
+    /// are tried first, which avoids scanning the directory.
     public static List<Path> relevantFiles(Path directory) {
         List<Path> standard = code(name -> Stream.of(name, name.toLowerCase(Locale.ROOT))
                 .map(directory::resolve)

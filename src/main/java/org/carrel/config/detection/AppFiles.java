@@ -20,10 +20,10 @@ import java.util.TreeMap;
 /// Lists which files in an app's directory are uploaded and which are excluded. At most `MAX_ENTRIES` files are
 /// allowed. Paths are relative and use `/` as the separator.
 ///
-/// A symbolic link is replaced by its target. A link that points outside the directory is refused unless the publisher
-/// allows it, because a link in another person's repository could point to the publisher's keys.
+/// A symbolic link is replaced by its target. A link that points outside the directory needs the publisher's
+/// permission. Otherwise, publishing someone else's repository could upload the publisher's own keys.
 final class AppFiles {
-    /// The maximum number of files and directories that a server accepts.
+    /// The maximum number of files and directories that Carrel accepts in one uploaded app.
     static final int MAX_ENTRIES = 100_000;
 
     /// The number of bytes that are read from the start of a file to detect its type.

@@ -18,8 +18,8 @@ public final class DirectoryManifest {
     private static final int MAX_READ_FILES = 200;
     private static final Pattern RELEVANT =
             Pattern.compile("(?i)[^.].*\\.(r|py|[rq]md|ipynb|html?)|_quarto\\.ya?ml|manifest\\.json");
-    /// Matches files that are not enough to make a directory an app. Directories of shared code or data often
-    /// contain such files, and must not become visible to all users.
+    /// Matches files that are not enough to make a directory an app, such as a README. Directories of shared code
+    /// or data often contain such files. Treating those directories as apps would expose them to all users.
     private static final Pattern NOT_AN_APP =
             Pattern.compile("(?i)readme\\..*|_.*md|server\\.r|(?!index\\.).*\\.html?");
 
@@ -95,7 +95,8 @@ public final class DirectoryManifest {
         }
     }
 
-    /// A name without an extension may be a Python package.
+    /// If the entry's name has no extension, returns its `__init__.py`, because the entry may be a Python package.
+    /// Otherwise returns the entry itself.
     private static Path orPackageFile(Path entry) {
         return entry.getFileName().toString().contains(".") ? entry : entry.resolve("__init__.py");
     }

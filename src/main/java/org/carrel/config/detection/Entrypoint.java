@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The kind and the main file of an app, as detected from its files. If there are several candidates and none has a
-/// conventional name, the publisher must choose.
+/// The kind and the main file of an app, as detected from its files. If several files could be the main file, a
+/// conventional name such as `app.py` wins. Otherwise the publisher must choose.
 /// @param file the path of the main file
 /// @param object the Python object to serve, if the publisher specified one
 record Entrypoint(BundleKind mode, String file, Optional<String> object) {
@@ -20,8 +20,8 @@ record Entrypoint(BundleKind mode, String file, Optional<String> object) {
     private static final String NOTEBOOK = ".*\\.ipynb";
     private static final String PAGE = ".*\\.html?";
     private static final String QUARTO_PROJECT = "_quarto\\.ya?ml";
-    /// The file name patterns in order of priority. The first pattern that matches a top-level file of a recognized
-    /// kind is used.
+    /// The name patterns for an app's main file, in the order in which they are tried. Detection stops when a
+    /// pattern matches a top-level file that reveals the kind of app.
     private static final List<String> DETECTION_ORDER =
             List.of(PLUMBER, "app\\.r", PYTHON, DOCUMENT, SHINY, NOTEBOOK, PAGE, QUARTO_PROJECT);
 

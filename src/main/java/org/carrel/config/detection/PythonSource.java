@@ -47,8 +47,8 @@ record PythonSource(String text) {
                 .orElse(module);
     }
 
-    /// Returns the name of the last application object that the file creates, because earlier objects are mounted
-    /// in the last one.
+    /// Returns the name of the variable that holds the web application, such as `app` in `app = Flask(…)`. If the
+    /// file creates several applications, the last one is chosen, because it mounts the earlier ones.
     private Optional<String> application() {
         return APPLICATION.matcher(text).results().map(it -> it.group(1)).reduce((_, later) -> later);
     }

@@ -86,15 +86,16 @@ public final class AccessPolicy {
         return app.service().isEmpty() && app.audience().includes(who);
     }
 
-    /// A front's client can do everything that the service can do, so the audience must name the user or one of the
-    /// user's groups. An audience of "everybody" is not enough.
+    /// Returns whether the user may connect to a service through its TCP front. Such a connection can do everything
+    /// that the service can do. The audience must therefore list the user or one of the user's groups; "everybody"
+    /// is not enough.
     public static boolean mayUseFront(Principal who, Audience audience, UserStatus.Lookup users) {
         return opensSessions(who) && current(who, users).filter(audience::names).isPresent();
     }
 
-    /// Decides whether traffic may flow between the requester and a session. The check is repeated for open
-    /// connections.
-    /// @param app empty if the app is no longer in the catalog; its running sessions then stay open to their users
+    /// Returns whether the user may exchange traffic with a session. The check is repeated for open connections.
+    /// @param app the session's app, or empty if the app has left the catalog. Users keep access to the running
+    ///     sessions of such an app
     public static boolean admits(Principal who, Session session, Optional<App> app, UserStatus.Lookup users) {
         if (session.owner().is(Role.SERVICE)) return admitsToService(who, session, app, users);
         if (!opensSessions(who) || !ownerHasAccess(session, app, users)) return false;
@@ -106,7 +107,7 @@ public final class AccessPolicy {
     }
 
     private static boolean admitsToService(Principal who, Session replica, Optional<App> app, UserStatus.Lookup users) {
-        // Gateways and fronts connect in the service's own name after they have checked their client.
+        // Gateways and TCP fronts authorize their client first, and then connect in the service's own name.
         if (replica.owner().equals(who.user())) return true;
         Optional<Service> service = app.flatMap(App::service);
         if (service.isEmpty()) return false;
@@ -117,7 +118,8 @@ public final class AccessPolicy {
                                 .isPresent();
     }
 
-    /// Whether the session's owner is still allowed to use its app. If not, neither is any guest.
+    /// Returns whether the session's owner may still use the session's app. If not, all participants lose access to
+    /// the session too.
     public static boolean ownerHasAccess(Session session, Optional<App> app, UserStatus.Lookup users) {
         Audience audience = app.map(App::audience).orElse(Audience.EVERYBODY);
         if (session.owner() instanceof UserId owner)
@@ -139,8 +141,8 @@ public final class AccessPolicy {
         return includes(audienceOfLinks(app), user, users.of(user, Optional.empty()));
     }
 
-    /// Returns the users whom a sharing link may admit. The owners of a published app decide who sees it. In other
-    /// apps, the session's owner chooses the guests.
+    /// Returns the users whom a sharing link may admit. For a published app, this is the audience that the app's
+    /// owners have chosen. For any other app, the session's owner may invite anyone.
     private static Audience audienceOfLinks(Optional<App> app) {
         return app.filter(it -> it.launching().published().isPresent())
                 .map(App::audience)
@@ -178,8 +180,8 @@ public final class AccessPolicy {
         return who.isAdmin() || owns(who.user(), session, users);
     }
 
-    /// Returns whether the session's owner or guest with this name is a former account, and not the name's current
-    /// holder.
+    /// Returns whether the session's owner or participant with this user name was an earlier holder of the name.
+    /// For example, the account may have been removed and the name given to someone new.
     public static boolean isOfFormerAccount(Owner user, Session session, UserStatus.Lookup users) {
         Optional<AccountId> account = session.owner().equals(user)
                 ? session.account()

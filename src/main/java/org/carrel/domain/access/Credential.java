@@ -8,8 +8,10 @@ public enum Credential {
     COOKIE,
     /// A bearer token, or the signature of a publishing client.
     TOKEN,
-    /// A password that was sent with this request, or confirmed a few minutes ago on the page that sent it.
+    /// The user's password. Either the request contains it, or the user confirmed it on the requesting page a few
+    /// minutes ago.
     PASSWORD,
-    /// The node's local socket. Any account that can open the socket could also change the node's files.
+    /// A connection to the node's local socket. This is trusted, because any system account that can open the
+    /// socket could also change the node's files.
     LOCAL_SOCKET
 }

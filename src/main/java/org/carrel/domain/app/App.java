@@ -91,7 +91,7 @@ public record App(
         environment = Map.copyOf(environment);
     }
 
-    /// Creates an app that users start, that can run on any node, and that has the default resume window.
+    /// Creates an ordinary app (not a service) that can run on any node and has the default resume window.
     public App(
             AppId id,
             KindId kind,
@@ -174,8 +174,8 @@ public record App(
         return withLaunching(launching.withStartMode(other));
     }
 
-    /// Returns the owner of the app's persistent storage directory. A published app is identified by its GUID,
-    /// because its name can pass to another publisher.
+    /// Returns the owner of the app's persistent storage directory. For a published app, the owner is derived from
+    /// the GUID, because another publisher may later reuse the app's name.
     public Optional<Owner> storage() {
         if (!launching.hosting().storage()) return Optional.empty();
         return Optional.of(
@@ -198,7 +198,7 @@ public record App(
         return copy(draft -> draft.source = Optional.of(other));
     }
 
-    /// Returns a copy whose directory is the one into which this node fetched the app's source.
+    /// Returns a copy with the given directory, which holds this node's download of the app's source.
     public App withDirectory(String files) {
         return copy(draft -> draft.directory = Optional.of(files));
     }
@@ -208,7 +208,7 @@ public record App(
         return copy(draft -> draft.idle = IdlePolicy.NEVER);
     }
 
-    /// Returns the app with the selected options applied, as a session starts with it.
+    /// Returns a copy with a user's selected options applied. The session starts from this copy.
     /// @throws IllegalArgumentException if an option is not offered; the message lists the valid options
     public App withSelection(Selection wanted) {
         return choices.apply(this, wanted);
@@ -222,8 +222,8 @@ public record App(
         return copy(draft -> draft.demand = other);
     }
 
-    /// Returns a copy that reserves only a percentage of its memory and CPU, for every option. The session limits
-    /// do not change.
+    /// Returns a copy whose sessions reserve only the given percentage of their memory and CPU. This also applies
+    /// to each option that users can select. The sessions' memory and CPU limits do not change.
     public App reserving(int percent) {
         return withLaunching(launching.withMemoryLimit(limits().memoryBytes()))
                 .withDemand(demand.scaleToPercent(percent))

@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.Resources;
 
-/// The app settings that an option overrides. An empty value keeps the app's own setting.
-/// @param memoryLimit the memory limit, as in `Launching`
-/// @param cpuLimit the CPU limit, as in `Launching`
+/// The app settings that change when a user selects an option, such as `size=large`. An empty value keeps the app's own
+/// setting.
+/// @param memoryLimit the memory use in bytes at which a session is stopped, or 0 for no limit
+/// @param cpuLimit the CPU limit in thousandths of a core, or 0 for no limit
 /// @param image the image, for a container app
 /// @param needs additional labels that the node must have
 /// @param environment additional environment variables
@@ -35,7 +36,8 @@ public record AppChanges(
         environment = Map.copyOf(environment);
     }
 
-    /// Reduces the option's reservations to a percentage, as `App.reserving` does for the app.
+    /// Returns a copy that reserves only the given percentage of the CPU and memory. `App.reserving` does the same
+    /// for the app.
     AppChanges reserving(int percent, App app) {
         App whole = applyTo(app);
         Resources part = whole.demand().scaleToPercent(percent);

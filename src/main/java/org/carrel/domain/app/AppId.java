@@ -47,7 +47,7 @@ public record AppId(String value) implements Comparable<AppId> {
         return id.isEmpty() ? Optional.empty() : Optional.of(new AppId(id.substring(0, Math.min(id.length(), 40))));
     }
 
-    /// Returns this ID, with the lowest free numeric suffix appended if the ID is already taken.
+    /// Returns this ID if it is not in `others`. Otherwise appends the lowest free number, as in `report-2`.
     public AppId uniqueAmong(Set<AppId> others) {
         AppId id = this;
         for (int next = 2; others.contains(id); next++) {

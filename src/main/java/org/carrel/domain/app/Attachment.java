@@ -7,11 +7,11 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
 
-/// An externally managed server that already runs on the node and gives each system account its own session, such as
-/// RStudio's `rserver`.
+/// A server that runs on the node independently of Carrel, such as RStudio's `rserver`. The server gives each system
+/// account its own session.
 /// @param server the server's address, which is the same on every node that runs the server
-/// @param key the path of the key file that signs users' sign-in cookies; the file must be the same on all nodes
-/// @param accounts the non-empty mapping from users to system accounts; users without an account cannot use the app
+/// @param key the path of the key file that signs users' sign-in cookies. The file must be the same on all nodes
+/// @param accounts maps at least one user to a system account. Users without a system account cannot use the app
 public record Attachment(Endpoint server, String key, SystemAccountMapping accounts) {
     public Attachment {
         require(key.startsWith("/"), "the path of the key file must be absolute, not " + key);

@@ -24,8 +24,8 @@ public record Audience(
 
     public static final Audience EVERYBODY = new Audience(Set.of(), Set.of());
 
-    /// The prefix that marks a manager's name as a user name. It cannot match a group, because group names contain
-    /// no line breaks.
+    /// Marks an entry in `managers` as a user name. A marked entry never matches a group: the prefix contains a
+    /// line break, and group names cannot.
     private static final String USER_PREFIX = "user\n";
 
     /// A group that has no members, because a real group's name cannot contain a line break.
@@ -47,8 +47,8 @@ public record Audience(
         this(users, groups, Optional.empty());
     }
 
-    /// Returns an audience of exactly these users and groups. Two empty sets mean nobody, whereas in the
-    /// constructor they mean everybody.
+    /// Returns an audience of exactly these users and groups. If both sets are empty, the audience includes nobody.
+    /// The constructor would include everybody in that case.
     public static Audience only(Set<UserId> users, Set<String> groups) {
         return new Audience(users, users.isEmpty() && groups.isEmpty() ? Set.of(EMPTY_GROUP) : groups);
     }
@@ -61,7 +61,8 @@ public record Audience(
         return new Audience(users, groups, visitors, sharing, names, embedding);
     }
 
-    /// Returns a copy whose managers are the given users, but not groups that have the same names.
+    /// Returns a copy whose managers are the given users. A group that has the same name as one of these users does
+    /// not become a manager.
     public Audience managedByUsers(Set<UserId> managerUsers) {
         return managedBy(managerUsers.stream().map(user -> USER_PREFIX + user).collect(Collectors.toSet()));
     }
@@ -70,7 +71,7 @@ public record Audience(
         return new Audience(users, groups, visitors, sharing, managers, new Embedding(sites));
     }
 
-    /// Whether this user is listed by name, as a user or as a manager.
+    /// Returns whether `users` or `managers` names this user directly.
     public boolean lists(UserId user) {
         return users.contains(user) || managers.contains(user.value()) || managers.contains(USER_PREFIX + user);
     }

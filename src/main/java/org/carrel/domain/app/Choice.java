@@ -19,7 +19,7 @@ public record Choice(String name, String title, List<Option> options) {
     public static final int MAX_OPTIONS = 100;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,29}");
     private static final Pattern OPTION = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,59}");
-    /// The query parameters that already have another meaning in links.
+    /// The query parameters that Carrel itself uses in links to apps. A choice cannot have one of these names.
     private static final Set<String> RESERVED_NAMES = Set.of("to", "on", "ticket");
 
     /// @param name the name that is used in links and passed to the app

@@ -10,9 +10,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.domain.user.Principal;
 
-/// The choices that an app offers, and the selected options.
+/// The settings that users can select when they start an app, such as the memory size, and the selected values.
 /// @param offered at most `MAX_CHOICES` choices with distinct names
-/// @param made one option for each choice after a selection has been applied to the app, otherwise no options
+/// @param made the selected option of each choice. Empty until a selection is applied to the app
 public record Choices(List<Choice> offered, Selection made) {
     public static final int MAX_CHOICES = 10;
     public static final Choices NONE = new Choices(List.of(), Selection.NONE);
@@ -32,8 +32,7 @@ public record Choices(List<Choice> offered, Selection made) {
                 offered.stream().map(choice -> choice.availableTo(who)).toList(), made);
     }
 
-    /// Returns a message that explains why the selection is invalid and lists the alternatives, or empty if the
-    /// selection is valid.
+    /// Returns an error message if the selection is invalid. The message lists the valid choices or options.
     public Optional<String> validationError(Selection wanted) {
         for (Map.Entry<String, String> one : wanted.options().entrySet()) {
             Optional<Choice> choice = choice(one.getKey());

@@ -15,11 +15,12 @@ import org.carrel.domain.user.Owner;
 /// @param image the image name, optionally with a tag or digest
 /// @param pull when the image is pulled from its registry
 /// @param port the port inside the container, for a program that cannot listen on a Unix socket
-/// @param network the engine's network, such as `bridge` or `none`. If empty, a program that listens on a socket gets
-///     the default network. A program that listens on a port gets no network, so that other containers cannot reach it
+/// @param network the container network, such as `bridge` or `none`. If empty, the network depends on the program. A
+///     program on a Unix socket gets the default network. A program on a port gets no network, so that other containers
+///     cannot reach the port
 /// @param volumes the host directories to mount, at most 32
-/// @param labels at most 16 labels for external tools, none with Carrel's prefix. They are sorted, because this
-///     record's string form is used to detect outdated warm sessions
+/// @param labels at most 16 labels for external tools, none starting with `org.carrel.`. Sorting the labels keeps
+///     `toString` stable. Carrel compares that string to detect outdated warm sessions
 public record Container(
         String image, Pull pull, int port, Optional<String> network, List<Volume> volumes, Map<String, String> labels) {
     /// The default port of ShinyProxy apps and of the standard Shiny images.
@@ -30,8 +31,8 @@ public record Container(
     /// The prefix of the labels by which Carrel recognizes its containers.
     public static final String RESERVED_LABEL_PREFIX = "org.carrel.";
 
-    /// Matches `name[:tag][@digest]`. The pattern is slightly more permissive than its source:
-    /// distribution/reference, "Grammar".
+    /// Matches `name[:tag][@digest]`. The pattern accepts slightly more than the "Grammar" section of the
+    /// distribution/reference project does.
     private static final Pattern IMAGE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_./:@-]{0,254}");
 
     private static final Pattern NETWORK = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
@@ -65,8 +66,8 @@ public record Container(
         return IMAGE.matcher(name).matches();
     }
 
-    /// Returns whether an app may use the network. The network of the host or of another container is rejected,
-    /// because the app could reach everything that listens there.
+    /// Returns whether an app may use the named container network. An app may not share the network of the host or
+    /// of another container, because the app could then reach every port there.
     public static boolean isNetwork(String name) {
         return NETWORK.matcher(name).matches() && !name.equals("host");
     }
@@ -80,7 +81,7 @@ public record Container(
     public enum Pull {
         /// Pulls the image only if the engine does not have it.
         MISSING,
-        /// Pulls the image before each start, in case its tag now refers to a newer image.
+        /// Pulls the image before each session starts, in case the tag now refers to a newer image.
         ALWAYS,
         /// Never pulls the image, so an administrator must provide it.
         NEVER;

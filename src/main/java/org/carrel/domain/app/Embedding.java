@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// The websites that may embed an app in a frame.
-/// @param sites at most `MAX_SITES` origins, such as `https://www.example.org`
+/// @param sites at most `MAX_SITES` web origins, such as `https://www.example.org`
 public record Embedding(List<String> sites) {
     public static final int MAX_SITES = 50;
     private static final Pattern SITE =
@@ -27,7 +27,7 @@ public record Embedding(List<String> sites) {
         return !sites.isEmpty();
     }
 
-    /// Returns whether the other app can be embedded, and every site that may embed it may also embed this app.
+    /// Returns whether this list contains all the sites of `other`. Returns false if `other` has no sites.
     public boolean covers(Embedding other) {
         return other.isAllowed() && sites.containsAll(other.sites);
     }

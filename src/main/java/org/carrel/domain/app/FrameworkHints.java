@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// The settings that override framework detection for a web app that has no command. They are stored in the app's
-/// environment.
+/// Overrides the detected framework and entry point of a web app. Carrel detects these only if the app has no command.
+/// The overrides are stored in the app's environment variables.
 /// @param framework the framework, with the same values as `carrel publish --kind`
 /// @param entrypoint a file, or `module:object`
 public record FrameworkHints(Optional<String> framework, Optional<String> entrypoint) {

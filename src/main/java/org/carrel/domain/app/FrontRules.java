@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.machine.AddressRange;
 
-/// The settings of a front, which is a TCP port on every gateway that forwards each connection to one replica of a
+/// The settings of a TCP front. A TCP front listens on every gateway and forwards each connection to one replica of a
 /// service.
 /// @param port the port, from 1 to 65535
-/// @param allow the networks that may connect without authentication, such as `10.0.0.0/8`; loopback is always allowed
+/// @param allow the networks that may connect without authentication, such as `10.0.0.0/8`. Loopback is always allowed
 /// @param connections the maximum number of concurrent connections to one replica, from 1 to 10,000
 /// @param perClient the maximum number of active and queued connections from one address to one gateway, from 1 to
 ///     10,000
@@ -19,8 +19,8 @@ import org.carrel.domain.machine.AddressRange;
 /// @param idle how long a connection may stay open without a request, or empty for no limit
 /// @param maxLife the maximum lifetime of a connection, or empty for no limit
 /// @param stall how long a client may go without reading any of its pending data
-/// @param grace how long a replica may keep computing after its client disconnects, or empty to let it finish
-/// @param encrypted the TLS port for other clients, which must present a credential
+/// @param grace how long a replica may keep computing after its client disconnects, or empty for no limit
+/// @param encrypted the TLS port for clients outside `allow`. These clients must present a credential
 /// @param idleWhenFull the idle time after which a connection is closed to make room for a queued client
 public record FrontRules(
         int port,
@@ -76,7 +76,7 @@ public record FrontRules(
         allow = List.copyOf(allow);
     }
 
-    /// Returns rules with the default limits that allow only clients on the gateway's own machine.
+    /// Returns the default rules for the port. They allow connections only from the gateway's own machine.
     public static FrontRules at(int port) {
         return new FrontRules(
                 port,

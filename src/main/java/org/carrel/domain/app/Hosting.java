@@ -3,10 +3,12 @@ package org.carrel.domain.app;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The settings that both an administrator and a publisher can give an app (docs/adr/0062).
+/// The settings that are available both for apps that an administrator configures and for apps that a user publishes
+/// (docs/adr/0062).
 /// @param storage whether the app has a persistent directory that all its sessions share
 /// @param workingCopy whether each session runs in a private copy of the app's directory
-/// @param wholeQuery whether a link's `to` parameter is passed to the app instead of being interpreted by Carrel
+/// @param wholeQuery whether the app receives the query parameter `to` of a link. If false, Carrel interprets that
+///     parameter
 public record Hosting(boolean storage, boolean workingCopy, boolean wholeQuery) {
     public static final Hosting DEFAULT = new Hosting(false, true, false);
 

@@ -4,9 +4,10 @@ import static org.carrel.domain.Require.require;
 
 import java.util.Optional;
 
-/// An app that gives each user a machine from a pool. No node runs such an app, so it is not an `App`, and the code
-/// that places, limits and monitors sessions never sees it. The title, description and category have the same meaning
-/// as in an `App`.
+/// An app that gives each user a cloud instance from a pool.
+///
+/// This type is separate from `App`, because no node runs such an app. The code that places, limits and monitors
+/// sessions handles only `App`. The title, description and category mean the same in both types.
 /// @param pool the name of the pool, which another node may manage
 public record MachineApp(
         AppId id, String pool, String title, String description, Audience audience, Optional<String> category) {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/// The usage limits of an app, or of a group's members across all apps. An empty component means that the limit is not
-/// set.
+/// The usage limits of an app or of a user group. A group's limits apply across all apps. An empty value means that the
+/// limit is not set.
 /// @param perUser the maximum number of concurrent sessions of one user, at least 1, or `UNLIMITED_SESSIONS`
 /// @param sessions the maximum number of concurrent sessions of all users together, at least 1, or `UNLIMITED_SESSIONS`
 /// @param weekly the maximum session time of one user in a calendar week, or `UNLIMITED_TIME`

@@ -5,15 +5,14 @@ import static org.carrel.domain.Require.require;
 import java.util.List;
 import java.util.Optional;
 
-/// The settings that make an app a service, which runs permanently and has no owner. Either an administrator sets the
-/// number of replicas, with at most one per node, or every node that can run the service runs `perNode` replicas.
-/// @param install a command that runs once on each node before the first start, or empty for no command
+/// The settings of a service, which is an app that runs permanently and has no owner.
+/// @param install a command that runs once on each node before the service first starts there, or empty for no command
 /// @param anonymous whether the service can be used without signing in
 /// @param hosts the service's own host names in lower case, with the primary name first. If the list is empty, the
 ///     service is served under `/service/<app>/` on the portal's host
-/// @param trusted whether the pages of a service without its own host may act as the portal's pages
-/// @param perNode the number of replicas on each node that can run the service, 0 to 64. With 0, an administrator
-///     launches the replicas
+/// @param trusted whether the service's pages may act as portal pages. Applies only if `hosts` is empty
+/// @param perNode the number of replicas on each node that can run the service, 0 to 64. If 0, an administrator sets
+///     the total number of replicas, and each node runs at most one
 /// @param front the TCP front through which clients reach a non-HTTP service
 public record Service(
         List<String> install,

@@ -6,7 +6,7 @@ import java.util.Optional;
 /// @param number empty if the version is no longer kept
 public record SessionVersion(Optional<Integer> number, Status status) {
     public enum Status {
-        /// The live version, or a preview that an owner chose.
+        /// The session runs the live version, or a version that an app owner chose to preview.
         CURRENT,
         /// A later version is live.
         SUPERSEDED,

@@ -4,7 +4,8 @@ package org.carrel.domain.app;
 public enum StartMode {
     /// Each session loads the app separately.
     ORDINARY,
-    /// Sessions are forked only if forking does not change the isolation between users.
+    /// Behaves like `FORK` if forking does not change the isolation between users. Otherwise behaves like
+    /// `ORDINARY`.
     AUTO,
     /// Sessions are forked from a parent process that has already loaded the app. If user isolation is enabled, all
     /// sessions run as the app's system user.

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /// The settings for an app's warm sessions, which are started before any user requests them.
 /// @param minFree the number of unclaimed warm sessions to keep in the cluster, 0 to `max`
-/// @param max the total number of the app's sessions in the cluster, claimed or not, beyond which no warm session is
-///     started. The limit is at most 1000
+/// @param max a limit of at most 1000. If the app has this many sessions in the cluster, no further warm session
+///     starts. Claimed and unclaimed sessions both count
 /// @param ttl the time after which an unclaimed warm session is replaced, from 1 minute to 7 days
 /// @param calendar the periods in which additional users are expected
 public record WarmSessionRules(int minFree, int max, Duration ttl, List<ExpectedUsers> calendar) {
@@ -18,7 +18,7 @@ public record WarmSessionRules(int minFree, int max, Duration ttl, List<Expected
     public static final Duration MIN_TTL = Duration.ofMinutes(1);
     public static final Duration MAX_TTL = Duration.ofDays(7);
     public static final Duration DEFAULT_TTL = Duration.ofHours(12);
-    /// How long before a class its warm sessions are started.
+    /// Warm sessions for a calendar entry start this long before the users are expected.
     public static final Duration LEAD_TIME = Duration.ofMinutes(10);
 
     public WarmSessionRules {
@@ -43,8 +43,8 @@ public record WarmSessionRules(int minFree, int max, Duration ttl, List<Expected
                 Stream.concat(calendar.stream(), more.stream()).toList());
     }
 
-    /// Returns the number of warm sessions that should be available now. This is `minFree`, or the number of
-    /// expected users who have not arrived if that is larger, limited by `max`.
+    /// Returns how many warm sessions should be available now. The target is one for each user who is still
+    /// expected, and at least `minFree`. It is then capped at `max - used`.
     /// @param used the number of the app's sessions in the cluster that belong to users
     public int targetCount(int used, Instant now) {
         int expected = calendar.stream()

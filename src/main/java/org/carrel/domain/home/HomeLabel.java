@@ -10,22 +10,21 @@ import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 
-/// The metadata of a copy of a home. The label is stored on the same disk as the files, where the user cannot change
-/// it. Replications, moves and backups include the label.
-///
-/// @param account the owner's account, or empty if an earlier version of Carrel made the copy and it has not been
-///     labeled yet
-/// @param lineage the history of the home. Empty for an unlabeled copy, and for a directory that never was the user's
-///     home. Apps that keep no files leave such a directory on every node on which they run
-/// @param transfer for a replica, the transfer that wrote it
+/// The metadata of one copy of a home directory. The label is stored on the same disk as the files, but the user cannot
+/// change it. Replications, moves and backups include the label.
+/// @param account the owner's account. Empty for an unlabeled copy from an earlier Carrel version
+/// @param lineage the history of the home directory. Empty if the copy is unlabeled or never was the user's home. For
+///     example, an app that keeps no files still leaves a directory on each node where it runs
+/// @param transfer the transfer that wrote this copy, if the copy is a replica
 public record HomeLabel(Optional<AccountId> account, Optional<Lineage> lineage, Optional<Transfer> transfer) {
     public static final HomeLabel NONE = new HomeLabel(Optional.empty(), Optional.empty(), Optional.empty());
     public static final int MAX_CHARACTERS = 4000;
     private static final int MAX_MISSING_CHARACTERS = 500;
 
-    /// @param at       when the transfer started, by the clock of the replica's node
-    /// @param verified when the contents of all files were last compared with the home, by the same clock
-    /// @param missing  which files could not be read; usually empty
+    /// The transfer of a home directory to its replica. Both times use the clock of the replica's node.
+    /// @param at when the transfer started
+    /// @param verified when the contents of all files were last compared with the home directory
+    /// @param missing the files that could not be read; usually empty
     public record Transfer(NodeName from, Instant at, Instant verified, String missing) {
         public Transfer {
             missing = missing.substring(0, Math.min(missing.length(), MAX_MISSING_CHARACTERS))

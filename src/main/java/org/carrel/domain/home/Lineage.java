@@ -10,16 +10,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.carrel.domain.Require;
 
-/// The identity and the history of a home, which tell without any clock whether one copy is older than another.
+/// The ID and the history of a home directory. They show which of two copies is older, without relying on clocks.
 ///
-/// The home's node increases the generation before each replication. A number alone is not enough: a home that was
-/// restored from a backup counts up to the same numbers again, with other files. So each generation also records its
-/// writer, which is new whenever Carrel starts or the home moves. Terms do the same for the log in Raft (Ongaro and
+/// The home node increments a generation number before each replication. After a restore from a backup, the same
+/// numbers occur again with different files. To tell these apart, each generation also records a writer ID. The writer
+/// ID changes whenever Carrel starts or the home directory moves. It plays the role of a term in Raft (Ongaro and
 /// Ousterhout, 2014, section 5.3).
-///
-/// @param home the id of the home, which is never reused
-/// @param runs the last `MAX_RUNS` writers, oldest first. A copy from an earlier writer counts as unrelated, so its
-///             files are returned to the user and not overwritten
+/// @param home the ID of the home directory, which is never reused
+/// @param runs the last `MAX_RUNS` writers, oldest first. A copy from an even older writer counts as unrelated. Carrel
+///     returns an unrelated copy to the user and does not overwrite it
 public record Lineage(String home, List<Run> runs) {
     static final int MAX_RUNS = 12;
     private static final Pattern ID = Pattern.compile("[0-9a-z.]{1,40}");
@@ -54,9 +53,10 @@ public record Lineage(String home, List<Run> runs) {
         return writtenBy(writer, generation() + 1);
     }
 
-    /// Returns the lineage for a replica that was sent while a full disk prevented the home from recording a new
-    /// generation. Such a replica does not count as newer than the home. However, a backup of the home cannot
-    /// overwrite the replica, because the backup may lack the replica's files.
+    /// Returns the lineage to give a replica when the home node's disk is too full to record a new generation.
+    ///
+    /// The replica does not count as newer than the home directory. The replica may still have files that a backup
+    /// lacks, so this lineage prevents a backup from overwriting it.
     public Lineage unrecorded(String writer) {
         return writtenBy(writer + ".u", generation());
     }
@@ -69,7 +69,8 @@ public record Lineage(String home, List<Run> runs) {
         return new Lineage(home, next);
     }
 
-    /// Whether `other` is this state or an earlier state of the same home. Only then may this copy replace the other.
+    /// Returns whether `other` describes the same home directory, in the same or an earlier state. Only then may
+    /// this copy replace the other copy.
     public boolean includes(Lineage other) {
         return home.equals(other.home)
                 && (other.runs.isEmpty()

@@ -8,11 +8,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Decides which snapshots of a replica are kept: every snapshot for two hours, one for each hour for a day, and one
-/// for each day for a week.
+/// Decides which snapshots of a home directory's replica are kept:
+/// * all snapshots from the last two hours
+/// * one per hour from the last day
+/// * one per day from the last week
 ///
-/// A snapshot is dated by the moment when a newer copy replaced it. Of each hour and each day, the first snapshot is
-/// kept, because it has the files as they were before that period's changes.
+/// A snapshot's timestamp is the moment when a newer copy replaced it. The first snapshot of an hour or day thus shows
+/// the files before that period's changes, and is the one that is kept.
 public final class SnapshotRetention {
     private static final Duration KEEP_ALL = Duration.ofHours(2);
     /// The maximum number of snapshots that are kept within `KEEP_ALL`. The limit matters only if the replication

@@ -5,10 +5,9 @@ import static org.carrel.domain.Require.require;
 import java.util.regex.Pattern;
 import org.carrel.domain.user.Owner;
 
-/// A directory with a user's files on one node's disk, as it was when the node last looked.
-///
-/// @param user the name in the directory's path. The label says which account the files belong to
-/// @param time for a held copy, the last part of the directory's name; otherwise empty
+/// Describes a directory with a user's files on one node's disk, as of the node's last check.
+/// @param user the user name in the directory's path. The label says which account the files belong to
+/// @param time the timestamp at the end of the directory's name if the kind is `HELD`, otherwise empty
 public record StoredCopy(Owner user, Kind kind, String time, Content content, HomeLabel label) {
     private static final Pattern TIME = Pattern.compile("[0-9]{8}-[0-9]{6}-[0-9]{3}");
 
@@ -16,7 +15,7 @@ public record StoredCopy(Owner user, Kind kind, String time, Content content, Ho
         /// The directory that the user's sessions on this node use.
         HOME,
         REPLICA,
-        /// A former home or replica that no session can reach, and that waits to be returned to its owner.
+        /// A former home directory or replica that waits to be returned to its owner. No session can access it.
         HELD
     }
 

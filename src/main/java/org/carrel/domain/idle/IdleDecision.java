@@ -22,12 +22,11 @@ import org.carrel.domain.idle.IdleVerdict.Warn;
 /// Idle time is measured from the last input, the last computation or the session's start, whichever is latest. A
 /// session is therefore never stopped immediately after a long computation ends.
 public final class IdleDecision {
-    /// The CPU usage, in percent of one core, at which a session counts as busy. The threshold is above the
-    /// background usage of an idle R or Jupyter (under 2%), and below what a computation gets on a heavily loaded
-    /// machine.
+    /// The CPU usage at which a session counts as busy, in percent of one core. An idle R or Jupyter uses under 2%.
+    /// A computation exceeds the threshold even on a heavily loaded machine.
     public static final double COMPUTING_PERCENT = 10;
 
-    /// How long a visitor's session may have no open page before the visitor is considered to have left. Reloading
+    /// If an anonymous visitor has no page open for this long, Carrel assumes that the visitor has left. Reloading
     /// a page takes much less time.
     static final Duration VISITOR_TIMEOUT = Duration.ofMinutes(1);
 
@@ -55,10 +54,10 @@ public final class IdleDecision {
         return byUse(policy, policy.after().get(), useSignals, now, lifeEnds);
     }
 
-    /// Decides whether to stop an anonymous visitor's session. Visitors leave without signing out and have little
-    /// to return to. Their sessions therefore stop soon after the last page is closed, or if no page was ever
-    /// opened, even during a computation.
-    /// @param wasOpened true if the session has received a request, or if that is unknown
+    /// Decides whether to stop an anonymous visitor's session. If no page is open, the session stops after a short
+    /// time, even during a computation. The reason is that visitors leave without signing out and have little work
+    /// to return to.
+    /// @param wasOpened false only if the session is known to have received no request
     /// @param sincePage the time since the visitor last had a page open. Empty if no open page was ever detected,
     ///     for example in a browser that does not run Carrel's script
     public static Optional<IdleVerdict> decideForVisitor(

@@ -6,20 +6,22 @@ public enum KindTrait {
     FORKS,
     /// The program can start before its user is known, as the `warm` and `seats` settings require.
     STARTS_FOR_ANYBODY,
-    /// Sessions belong to a system account or are shared by authorized users, so anonymous visitors cannot use the
-    /// kind.
+    /// Anonymous visitors cannot use this kind of app. Its sessions either belong to a system account or are shared
+    /// among authorized users.
     NEEDS_ACCOUNT,
     /// Any user of the app can run arbitrary programs.
     RUNS_PROGRAMS,
     /// Sessions can belong to a server that is already running (`rserver`).
     ATTACHES,
-    /// Users store files with this kind by default, so sessions run on the node that has the user's files.
+    /// By default, apps of this kind store the user's files. Their sessions therefore run on the node that has
+    /// those files.
     KEEPS_FILES,
     /// Sessions run in a private copy of the app's directory.
     RUNS_IN_WORKING_COPY,
-    /// Apps can run in containers, in which case the programs installed on the machine are irrelevant.
+    /// Apps of this kind can run in containers. A container app does not depend on the programs that are installed
+    /// on the node.
     FITS_IN_CONTAINERS,
-    /// The kind runs any container image for which no other kind is specified.
+    /// This is the default kind for an app that specifies a container image.
     RUNS_ANY_IMAGE,
     /// If an app has no command, the kind detects the framework from the app's files.
     DETECTS_FRAMEWORKS,

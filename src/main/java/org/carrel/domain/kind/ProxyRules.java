@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/// Specifies how the proxy rewrites requests to the sessions of an app kind.
+/// Specifies how the proxy rewrites requests for one app kind. The workload is the program that runs in a session.
 /// @param prefix whether the workload sees the path prefix `/s/<id>`
-/// @param host the value that the workload sees in the HTTP Host header
+/// @param host the value that the workload sees in the `Host` header
 /// @param marked identifies WebSockets on which only some messages are user input
 /// @param withheld the names of cookies that only Carrel and the workload exchange. These cookies are never forwarded
 ///     from or to a browser
 /// @param polls identifies the requests that the app's pages send automatically
-/// @param rootPath the header that gives the workload its public base path, which is `/` on a session origin
-/// @param signOut the path, as the workload sees it, to which the app's pages post to sign out. Carrel handles such a
-///     request as its own sign-out
+/// @param rootPath the header that gives the workload its public base path. If the session has its own host name, that
+///     path is `/`
+/// @param signOut the workload's own sign-out path. A POST request to this path signs the user out of Carrel
 public record ProxyRules(
         Prefix prefix,
         Host host,
@@ -25,10 +25,11 @@ public record ProxyRules(
         Optional<String> rootPath,
         Optional<String> signOut) {
     public enum Prefix {
-        /// The prefix is removed, because the workload is served at `/`. Shiny would otherwise respond with
-        /// 404.
+        /// The proxy removes the path prefix `/s/<id>`, because the app expects to be served at `/`. Shiny
+        /// would otherwise respond with 404.
         STRIP,
-        /// The prefix is kept, because it is the workload's base URL. Jupyter would otherwise respond with 404.
+        /// The proxy keeps the path prefix `/s/<id>`, because the app uses it as its base URL. Jupyter would
+        /// otherwise respond with 404.
         KEEP
     }
 
@@ -81,8 +82,9 @@ public record ProxyRules(
         return new ProxyRules(prefix, host, marked, Set.of(), polls, rootPath, Optional.empty());
     }
 
-    /// Returns the first byte of user input messages on a WebSocket that was opened with the given query. Returns
-    /// empty if every message counts as user input.
+    /// Returns the first byte that marks a WebSocket message as user input, or empty if every message counts as
+    /// user input.
+    /// @param query the query string of the request that opened the WebSocket
     public OptionalInt inputLetter(String query) {
         return marked.filter(it -> it.query().equals(query)).stream()
                 .mapToInt(InputMarker::letter)

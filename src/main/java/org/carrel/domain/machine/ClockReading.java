@@ -16,8 +16,10 @@ public record ClockReading(Instant system, Instant internal) {
     ///     Carrel started
     public record Skew(Duration offset, boolean onlyInternal) {}
 
-    /// Compares this reading of another node with local readings from before and after the request. Only the distance
-    /// from that interval counts, so a slow response is never mistaken for skew.
+    /// Returns the clock skew of the remote node that sent this reading. A time between `before` and `after` counts
+    /// as exact, so a slow response is never mistaken for skew.
+    /// @param before the local clocks just before the reading was requested
+    /// @param after the local clocks just after the reading arrived
     public Optional<Skew> skewFrom(ClockReading before, ClockReading after) {
         return offset(system, before.system, after.system)
                 .map(offset -> new Skew(offset, false))

@@ -7,8 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The idempotency token that permanently identifies a machine, even before the machine exists. All launches with the
-/// same token yield the same machine. The launch parameters (image, user data and tags) must depend only on the token
-/// and the bound user, because the provider rejects a repeated token with different parameters.
+/// same token yield the same machine.
+///
+/// The cloud provider rejects a repeated token with a different image, user data or tags. Those parameters must
+/// therefore depend only on the token and on the user for whom the machine is launched.
 /// @param pool the pool's name: 1 to 31 characters from `a-z 0-9 -`, starting with a letter
 /// @param slot the slot number, 1 to 1000
 public record SlotToken(String pool, int slot, Generation generation) {

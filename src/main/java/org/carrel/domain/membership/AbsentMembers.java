@@ -6,15 +6,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.domain.machine.NodeName;
 
-/// Tracks the nodes that were cluster members when this node last ran and that it has not seen since it started. They
-/// are not in the member list, so without this record a report would look complete although their part is missing.
+/// Tracks the cluster members that this node knew before its restart and has not seen since. The current member list
+/// omits those nodes. Without this record, a cluster-wide report would look complete although their data is missing.
 public final class AbsentMembers {
     private AbsentMembers() {}
 
-    /// @param present     the names in the current member list
-    /// @param addresses   the peer addresses of those members
-    /// @param hasRejoined whether this node is back in the cluster that it was in. That cluster kept running, so a
-    ///     node that is not in its member list has left or was removed
+    /// Returns the nodes in `absent` that are still missing.
+    /// @param present the names of the current cluster members
+    /// @param addresses the peer addresses of those members
+    /// @param hasRejoined whether this node has rejoined its previous cluster. That cluster kept running, so its
+    ///     member list is complete. Any unlisted node has left or was removed
     public static Set<NodeName> remaining(
             Set<NodeName> absent, Set<NodeName> present, Collection<Candidate> addresses, boolean hasRejoined) {
         if (hasRejoined) return Set.of();
@@ -24,7 +25,8 @@ public final class AbsentMembers {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Returns a name such as `node-at-10-0-0-2`, for a member of which an older version stored only the address.
+    /// Derives a node name such as `node-at-10-0-0-2` from an address. Older Carrel versions stored only the
+    /// addresses of cluster members.
     public static NodeName nameAt(Candidate address) {
         String host = address.host().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
         String port = address.port() == Candidate.DEFAULT_PEER_PORT ? "" : "-" + address.port();

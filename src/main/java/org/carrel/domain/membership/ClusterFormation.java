@@ -10,22 +10,22 @@ import org.carrel.domain.membership.JoinKnowledge.ProbeStatus;
 import org.carrel.domain.membership.JoinKnowledge.ReceivedClaim;
 import org.carrel.domain.membership.JoinPlan.Move;
 
-/// Decides how nodes that start at the same time form one cluster, and how separately formed clusters (islands) merge.
+/// Decides whether a node joins a cluster, creates a cluster or waits.
 ///
-/// Decisions depend only on recent messages from the candidates themselves, never on how a candidate was discovered. A
-/// node creates a cluster only if all of these conditions hold:
+/// The node probes candidates, which are addresses where other nodes may be listening. Only their recent messages
+/// affect the decision. How a candidate was discovered does not matter. The node creates a cluster only if all of these
+/// conditions hold:
+/// * It has received its own mDNS announcement, which shows that it can also hear other nodes.
+/// * It has probed all candidates and has discovered no new ones for a while.
+/// * It has the lowest address among the responding nodes that have no cluster.
 ///
-/// - The node has received its own announcement, so it would also have received those of other nodes.
-/// - No new candidate has appeared for a while, and all candidates have been probed.
-/// - The node has the lowest address among the responding nodes that have no cluster.
-///
-/// If islands form anyway, the nodes of the smaller island restart their membership and join the larger island. A
-/// network partition does not create islands, because it never removes members. A member that was removed while it was
-/// unreachable also restarts its membership when it returns.
+/// Separate clusters, called islands, can still form. The nodes of the smaller island then leave it and join the larger
+/// one. A network partition removes no members, so it creates no islands. If a node was removed while unreachable, it
+/// joins again when it returns.
 public final class ClusterFormation {
-    /// Responses that are older than this are ignored.
+    /// A membership claim from another node is ignored once the claim is older than this.
     static final Duration MAX_CLAIM_AGE = Duration.ofSeconds(5);
-    /// How long a node waits after discovering the last new candidate before it may create a cluster.
+    /// A node may create a cluster only if it has discovered no new peer address for this long.
     public static final Duration QUIET_PERIOD = Duration.ofSeconds(3);
     /// If a node has not received its own announcement within this time, multicast is assumed not to work.
     static final Duration ECHO_TIMEOUT = Duration.ofSeconds(15);
@@ -33,10 +33,11 @@ public final class ClusterFormation {
     static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(8);
     /// How long a node waits for a node with a lower address to create the cluster.
     static final Duration FOUNDER_TIMEOUT = Duration.ofSeconds(40);
-    /// How long a new member waits for its own island to stabilize before it considers merging with another island.
+    /// After a node joins a cluster, it gives that cluster this long to stabilize. Only then does the node consider
+    /// merging with another cluster.
     static final Duration MERGE_DELAY = Duration.ofSeconds(5);
-    /// The time within which all members learn of each other, including members that joined during a partition. If
-    /// a peer's member list omits this node for this long, this node has been removed.
+    /// The time that all nodes of a cluster need to learn of each other, even if some joined during a network
+    /// partition. If a peer's member list omits this node for this long, this node has been removed.
     static final Duration CONVERGENCE_TIME = Duration.ofSeconds(10);
 
     public static final int MAX_CONCURRENT_PROBES = 16;
@@ -79,15 +80,16 @@ public final class ClusterFormation {
         return new Move.CreateCluster();
     }
 
-    /// Returns whether this node must still wait for the candidate. Every candidate must be probed once. A former
-    /// member gets more time, because it may also be starting.
+    /// Returns whether this node must wait for a probed address before creating a cluster. The node always waits
+    /// for the result of the first probe. It waits longer for a node from its previous cluster, because that node
+    /// may also be starting.
     private static boolean isAwaitingResponse(ProbeStatus probe, JoinKnowledge known) {
         if (probe.since().isEmpty() || probe.pending() && probe.failures() == 0) return true;
         return probe.wasMember() && !probe.answered() && known.looking().compareTo(REJOIN_TIMEOUT) < 0;
     }
 
-    /// Returns the recent claims of nodes that belong to an island. This node's previous island comes first,
-    /// followed by the others from largest to smallest.
+    /// Returns the recent membership claims of nodes that are already in a cluster. Claims from this node's
+    /// previous cluster come first. The rest are sorted by cluster size, largest first.
     private static List<ReceivedClaim> islands(JoinKnowledge known) {
         return recentClaims(known).stream()
                 .filter(received -> received.claim().island().isPresent())
@@ -104,8 +106,8 @@ public final class ClusterFormation {
                 && known.previousIsland().equals(received.claim().island().map(Island::id));
     }
 
-    /// Returns the lowest address among the nodes that are also looking for a cluster, if it is lower than this
-    /// node's address.
+    /// Returns the address of the node that should create the cluster. That node has the lowest address among the
+    /// nodes without a cluster. Returns empty if the local node has the lowest address.
     private static Optional<String> preferredFounder(JoinKnowledge known) {
         return recentClaims(known).stream()
                 .filter(received -> received.claim().island().isEmpty())
@@ -144,8 +146,9 @@ public final class ClusterFormation {
                 .toList();
     }
 
-    /// Returns the interval between probes of a candidate. The interval starts at 1 second, or at 5 seconds if this
-    /// node is already a member. It grows to 1 minute for candidates that do not respond.
+    /// Returns the interval between probes of one address. The initial interval is 1 second while this node looks
+    /// for a cluster, and 5 seconds after it has joined. If the address does not respond, the interval grows to 1
+    /// minute.
     private static Duration interval(ProbeStatus probe, JoinKnowledge known) {
         long base = known.self().island().isPresent() ? 5_000 : 1_000;
         if (probe.wasMember() && known.looking().compareTo(REJOIN_TIMEOUT) < 0) return Duration.ofMillis(base);

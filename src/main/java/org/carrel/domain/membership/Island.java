@@ -20,16 +20,19 @@ public record Island(String id, int reachable, String oldest, Set<String> member
         members = Set.copyOf(members);
     }
 
-    /// Returns whether this island must merge into the other island. The larger island survives. In a tie, the
-    /// island whose oldest member sorts first survives. Both islands therefore reach the same result.
+    /// Returns whether this cluster must merge into the `other` cluster. The cluster with more reachable nodes
+    /// survives. In a tie, the cluster with the lower `oldest` value survives. Both sides therefore reach the same
+    /// decision.
     boolean yieldsTo(Island other) {
         if (reachable != other.reachable) return reachable < other.reachable;
         return oldest.compareTo(other.oldest) > 0;
     }
 
-    /// Returns whether this island, as reported by a peer, has removed the local node and is at least as large as
-    /// `ours`. This happens when an administrator removes a node while it is unreachable.
+    /// Returns whether the local node was removed from its cluster, for example by an administrator while the node
+    /// was unreachable. Call this method on a peer's view of the cluster. That view counts only if it has at least
+    /// as many reachable nodes as `ours`.
     /// @param self the local node's member ID
+    /// @param ours the local node's view of the cluster
     boolean hasRemoved(String self, Island ours) {
         return id.equals(ours.id) && !members.contains(self) && reachable >= ours.reachable;
     }

@@ -6,13 +6,14 @@ import java.util.Optional;
 
 /// The information from which a node decides whether to join a cluster, create a cluster or wait.
 /// @param self this node's current membership claim
-/// @param looking how long this node has been looking for a cluster, or has been a member
-/// @param echoAwaited whether this node announces itself by multicast and has not yet received its own announcement
+/// @param looking the time since this node began looking for a cluster. Once the node has joined, the time since it
+///     joined
+/// @param echoAwaited whether this node is still waiting to receive its own multicast announcement
 /// @param quiet the time since the last new candidate was discovered
-/// @param previousIsland the ID of the island to which this node belonged before it restarted
-/// @param candidates the probe status of every candidate
-/// @param receivedClaims the latest claim from each node that sent or answered a probe and authenticated with the
-///     cluster key, keyed by membership address
+/// @param previousIsland the ID of this node's cluster before the node restarted
+/// @param candidates the addresses at which other nodes may be listening, with their probe status
+/// @param receivedClaims the latest claim from each node, keyed by membership address. Only nodes that authenticated
+///     with the cluster key are included
 public record JoinKnowledge(
         MembershipClaim self,
         Duration looking,
@@ -39,8 +40,8 @@ public record JoinKnowledge(
         }
     }
 
-    /// The latest claim from another node.
+    /// The latest membership claim from another node.
     /// @param age the time since the claim was received
-    /// @param unchangedFor how long the node has been reporting the same members
+    /// @param unchangedFor how long that node has been reporting the same list of cluster members
     public record ReceivedClaim(MembershipClaim claim, Duration age, Duration unchangedFor) {}
 }

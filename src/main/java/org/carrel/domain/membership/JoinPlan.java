@@ -13,17 +13,17 @@ public record JoinPlan(List<Candidate> toProbe, Move move) {
         record Wait(String reason) implements Move {}
 
         /// Joins an existing cluster.
-        /// @param address the membership address of a member
-        /// @param island the island to which that member belongs
+        /// @param address the membership address of a node in that cluster
+        /// @param island the cluster as that node sees it
         record Join(String address, Island island) implements Move {}
 
         /// Creates a new cluster with this node as its only member.
         record CreateCluster() implements Move {}
 
-        /// The node is already a member and needs to do nothing.
+        /// The node is already in a cluster and needs to do nothing.
         record Stay() implements Move {}
 
-        /// Leaves the current island and joins another island. Only the node's membership is restarted.
+        /// The node leaves its current cluster and joins another one. The Carrel process keeps running.
         record Merge(String address, Island island) implements Move {}
     }
 }

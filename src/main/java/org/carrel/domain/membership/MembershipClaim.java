@@ -27,7 +27,8 @@ public record MembershipClaim(
         require(run.length() <= 64, "the ID of a node's current process can have at most 64 characters");
     }
 
-    /// Returns a member ID that distinguishes this run from earlier runs at the same address.
+    /// Returns the node's member ID in the form `address#run`. A node that joins again from the same address has a
+    /// new ID.
     public String self() {
         return address + "#" + run;
     }

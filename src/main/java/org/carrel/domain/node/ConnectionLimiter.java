@@ -6,18 +6,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Limits the total number of connections from all fronts to one replica. The limiter runs on the replica's node. A
-/// front that finds the replica full can subscribe to be notified of free capacity.
+/// Limits the total number of connections from all TCP fronts to one replica of a service. The limiter runs on the
+/// replica's node and is mutable.
 ///
-/// A notification reserves nothing, so nothing has to be released. The first front that connects gets the capacity. A
-/// front that is too late subscribes again with the time that its client has waited. The front whose client has waited
-/// longest is notified first. If the capacity is still free after `NOTIFY_NEXT_DELAY`, the next front is notified.
+/// If the replica is full, a front can subscribe. When capacity becomes free, the front with the longest-waiting client
+/// is notified. If the capacity is still free after `NOTIFY_NEXT_DELAY`, the next front is notified.
 ///
-/// This class is mutable.
+/// A notification reserves nothing, so nothing has to be released. The first front to connect gets the capacity. A
+/// front that is too late subscribes again and keeps its client's waiting time.
 /// @param <W> the type of the subscribers
 public final class ConnectionLimiter<W> {
-    /// How long a notified front has to connect before the next front is notified. A front on the local network
-    /// responds within a millisecond.
+    /// How long a TCP front has to connect after it is notified of free capacity. Then the next front is notified.
+    /// A front on the local network responds within a millisecond.
     public static final Duration NOTIFY_NEXT_DELAY = Duration.ofMillis(20);
 
     private int maxConnections;
@@ -50,9 +50,10 @@ public final class ConnectionLimiter<W> {
         subscribers.remove(subscriber);
     }
 
-    /// Removes and returns the next subscriber to notify, if there is free capacity. Call this method after a
-    /// connection closes, after each `subscribe`, and again when `NOTIFY_NEXT_DELAY` has elapsed after a
-    /// notification.
+    /// If there is free capacity, removes and returns the next subscriber to notify. Call this method:
+    /// * after a connection closes
+    /// * after each `subscribe`
+    /// * `NOTIFY_NEXT_DELAY` after each notification
     public Optional<W> pollSubscriber() {
         if (connections >= maxConnections) return Optional.empty();
         Optional<W> first = subscribers.entrySet().stream()

@@ -3,12 +3,13 @@ package org.carrel.domain.node;
 import java.util.Comparator;
 import org.carrel.domain.machine.NodeName;
 
-/// The permission to start a session for one session key, issued by the key's lock server. The tokens of a key are
-/// totally ordered, even across lock servers. A node that has seen a token rejects reservations with an earlier token.
-/// @param number a number that is higher than all earlier numbers from this lock server, and than the requester's
-///     previous token
+/// The permission to start a session for one session key. The key's lock server issues the token. All tokens for a key
+/// are totally ordered, even across lock servers. Once a node has seen a token, it rejects reservations with earlier
+/// tokens.
+/// @param number the sequence number. It exceeds both the lock server's previous number and the requester's previous
+///     number
 /// @param by the lock server that issued the token
-/// @param epoch the lock server's epoch, which keeps tokens unique across restarts
+/// @param epoch increases when the lock server restarts, so that tokens stay unique
 public record FencingToken(long number, NodeName by, long epoch) implements Comparable<FencingToken> {
     private static final Comparator<FencingToken> ORDER = Comparator.comparingLong(FencingToken::number)
             .thenComparing(token -> token.by().value())

@@ -7,23 +7,24 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.session.SessionKey;
 
-/// The latest fencing token that a node has seen for each session key. A requester that queries the node with a token
-/// learns of every session that was started before. From then on, earlier tokens cannot start a session on this node.
-/// Two independent requesters therefore cannot both start a session, provided that each got a response from the node
-/// that the other selected. This is the first phase of Paxos (Lamport, "Paxos Made Simple", 2.2).
+/// The latest fencing token that a node has seen for each session key. The tokens prevent two requesters from starting
+/// the same session.
 ///
-/// If the other requester's node did not respond, only nodes that both requesters queried can detect the conflict; see
-/// `isContested`.
+/// A requester first queries the node with a token. The node reports any existing session, and from then on rejects
+/// earlier tokens. This is the first phase of Paxos (Lamport, "Paxos Made Simple", 2.2).
 ///
-/// This record is immutable. The tokens are lost on restart, after which the node's new epoch invalidates earlier
+/// If requester A starts the session on node X, requester B learns of it from X. If X does not respond, B can detect
+/// the conflict only through a node that both queried; see `isContested`.
+///
+/// This record is immutable. When the node restarts, it loses the tokens, but its new epoch invalidates all earlier
 /// requests.
-/// @param seen one entry per key, in order of expiry. This is a list because every query copies it
+/// @param seen one entry per key, in order of expiry. Every query copies this collection, and a list is cheap to copy
 record FencingTokens(List<Seen> seen) {
     static final FencingTokens NONE = new FencingTokens(List.of());
     /// The maximum number of keys. The least recently queried keys are evicted first.
     static final int MAX_KEYS = 1024;
-    /// How long a token is remembered. No message is in transit for longer, and a requester reserves within 3
-    /// seconds of getting its token.
+    /// How long a node remembers a fencing token. This time covers any message that is still in transit. A
+    /// requester sends its reservation within 3 seconds of getting the token.
     static final Duration RETENTION = Duration.ofSeconds(60);
 
     /// The maximum number of requesters remembered per key. The least recent requester is evicted first.
@@ -42,9 +43,9 @@ record FencingTokens(List<Seen> seen) {
                 .filter(latest -> latest.compareTo(token) > 0);
     }
 
-    /// Returns whether another requester recently used a token from a different lock server, or from a different
-    /// epoch of the same lock server. In that case, this requester's lock server does not know the outcome of the
-    /// other request.
+    /// Returns whether a competing request for the key may be unknown to the lock server that issued `token`. That
+    /// is the case if another requester recently used a token from a different lock server. A restarted lock server
+    /// also counts as different.
     boolean isContested(SessionKey key, String requester, FencingToken token, Instant now) {
         for (Query asked : asked(key))
             if (now.isBefore(asked.until())

@@ -4,10 +4,10 @@ import static org.carrel.domain.Require.require;
 
 import org.carrel.domain.machine.Resources;
 
-/// The users who work on a node without going through Carrel. Their processes have no reservation, but still count
-/// toward the node's capacity.
-/// @param number the number of guests
-/// @param usage the guests' resource usage at the last measurement
+/// The users who work on a node without going through Carrel, for example by signing in to RStudio Server directly.
+/// Their processes have no reservation, but still count toward the node's capacity.
+/// @param number the number of such users
+/// @param usage their resource usage at the last measurement
 public record Guests(int number, Resources usage) {
     public static final Guests NONE = new Guests(0, Resources.NONE);
 
@@ -15,7 +15,8 @@ public record Guests(int number, Resources usage) {
         require(number >= 0, "the number of guests cannot be negative");
     }
 
-    /// Adds the number of guests to a capacity message, to explain why a node with few sessions is full.
+    /// Extends a "node is full" message with the number of users who signed in to RStudio directly. That number
+    /// explains why a node with few sessions is full.
     String explain(String shortage) {
         return number == 0
                 ? shortage

@@ -24,17 +24,17 @@ public sealed interface NodeAnswer {
     record Current(Optional<Session> session) implements NodeAnswer {}
 
     /// The response to a placement query.
-    /// @param epoch the node's epoch
-    /// @param existingSession the live session for the key, or otherwise the session that this request started
-    /// @param laterToken a token that is later than the requester's, which means that a reservation would be
-    ///     rejected
-    /// @param contested whether another requester recently used a token that this requester's lock server does not
-    ///     know about
-    /// @param hasRoom whether the session fits after the requests that have waited longer are served
+    /// @param epoch a number that increases each time the node restarts
+    /// @param existingSession the live session for the session key. If there is none, the session that this request
+    ///     started
+    /// @param laterToken present if the node has seen a later fencing token than the requester's. The node would
+    ///     then reject a reservation
+    /// @param contested whether a recent competing request may be unknown to the requester's lock server
+    /// @param hasRoom whether the session fits in the capacity that longer-waiting requests leave free
     /// @param waitersAhead the number of requests that have waited longer
     /// @param canceled whether this request was canceled on this node
     /// @param warm whether a warm session of the app is ready
-    /// @param problem a sentence from the agent that explains why the app cannot start on this node now
+    /// @param problem a sentence that explains why the app cannot start on this node now
     record Report(
             NodeLoad load,
             long epoch,
@@ -75,7 +75,7 @@ public sealed interface NodeAnswer {
     /// No session was started, because another request used a later fencing token.
     record Superseded(FencingToken by) implements NodeAnswer {}
 
-    /// No session was started, because the node has restarted since the query.
+    /// The node rejected the reservation, because the node restarted after it answered the placement query.
     record Restarted(long epoch) implements NodeAnswer {}
 
     /// The request was canceled on this node or removed from the queue.

@@ -218,7 +218,8 @@ final class NodeChange {
         return new NodeAnswer.Withdrawn();
     }
 
-    /// Returns whether the session still fits after capacity is set aside for each earlier waiter that fits.
+    /// Returns whether the session fits after the queued requests in `before` have taken their capacity. A queued
+    /// request that does not fit takes nothing.
     private boolean hasRoom(SessionKey key, Resources demand, List<Waiter<Resources>> before) {
         NodeLoad load = sessions.load(key);
         for (Waiter<Resources> waiter : before) if (load.fits(waiter.wants())) load = load.plus(waiter.wants());

@@ -22,11 +22,11 @@ public sealed interface NodeEvent {
     ///     changes
     /// @param newId the ID to use if a new session is created
     /// @param requestId the idempotency key. A repeated request gets the session that was already granted
-    /// @param warm identifies what a warm session must have loaded to be claimed. If empty, a new session is always
-    ///     started
-    /// @param shared the ID to use if a new shared session is created. If this and `warm` are present, the user
-    ///     gets a seat
-    /// @param account the account of the key's owner, if the owner is a user
+    /// @param warm identifies the app's current version. The user can get a warm session only if it loaded this
+    ///     version. If empty, a new session is always started
+    /// @param shared the ID to use if a new shared session is created. If both `shared` and `warm` are present, the
+    ///     user gets a seat in a shared session
+    /// @param account the account of the session's owner, if the owner is a user
     record Start(
             SessionKey key,
             App app,
@@ -55,8 +55,8 @@ public sealed interface NodeEvent {
         }
     }
 
-    /// A query that precedes a reservation. It asks whether the node has a session for the key and whether it has
-    /// capacity. The query can also add the request to the queue.
+    /// Asks a node whether it already has a session for the key, and whether a new session would fit. A query
+    /// precedes each reservation. It can also add the start request to the node's queue.
     /// @param requester the ID of the placement that sends the query
     /// @param token the fencing token. After this query, the node rejects earlier tokens for the key
     /// @param waited how long the user has waited, or empty if the request is not queued
@@ -84,11 +84,11 @@ public sealed interface NodeEvent {
     enum Extent {
         /// The request only leaves the queue and may be repeated.
         LINE,
-        /// The key now has a session, so all other requests for the key also leave the queue.
+        /// The requested session now exists, so all requests with the same session key leave the queue.
         SERVED,
-        /// The request is canceled. A session that it started is stopped unless the session is ready.
+        /// The request is canceled. If its session is not ready yet, that session is stopped.
         UNREADY,
-        /// The user canceled the request. A session that it started is stopped even if the session is ready.
+        /// The user canceled the request. Its session is stopped even if that session is already ready.
         ALL;
 
         boolean cancelsRequest() {
@@ -100,8 +100,8 @@ public sealed interface NodeEvent {
     /// @param percent the progress, or empty if the download is complete and the session is now starting
     record Fetching(SessionId id, OptionalInt percent) implements NodeEvent {}
 
-    /// The session has started or stopped waiting for the user's files to become accessible. A waiting session does
-    /// not count toward the limit on concurrent starts.
+    /// Reports whether the session is waiting for access to the user's files. A waiting session does not count
+    /// toward the limit on concurrent session starts.
     record AwaitsFiles(SessionId id, boolean waiting) implements NodeEvent {}
 
     /// The launcher started the workload and has a handle for it.
@@ -110,7 +110,6 @@ public sealed interface NodeEvent {
     /// The launch failed and left no running process.
     record LaunchFailed(SessionId id, End reason) implements NodeEvent {}
 
-    /// The probe succeeded.
     record ProbeSucceeded(SessionId id) implements NodeEvent {}
 
     /// The readiness probe failed permanently. The workload may still be running.
@@ -126,7 +125,7 @@ public sealed interface NodeEvent {
     /// Stops a warm session, unless a user has claimed it in the meantime.
     record Retire(SessionId id, End reason) implements NodeEvent {}
 
-    /// Reports the latest measurement of the guests on this machine.
+    /// Reports the latest resource usage of the users who work on this node without going through Carrel.
     record GuestsMeasured(Guests guests) implements NodeEvent {}
 
     /// The owner asked to keep the session running.

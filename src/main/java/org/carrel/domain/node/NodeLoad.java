@@ -3,8 +3,8 @@ package org.carrel.domain.node;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.Resources;
 
-/// The load of a node. Reserved sessions count as well as running sessions, so that a node with a backlog of starts
-/// does not appear empty.
+/// The load of a node. The load includes sessions that are reserved but not yet running. Otherwise a node with many
+/// queued sessions would appear empty.
 /// @param committed the total demand of all reserved, starting, ready and draining sessions
 /// @param live the number of those sessions
 /// @param starting the number of sessions that are starting
@@ -28,8 +28,8 @@ public record NodeLoad(Capacity capacity, Resources committed, int live, int sta
     }
 
     /// Returns the utilization of the scarcest resource after adding a session with this demand. The resources are
-    /// session slots, memory, CPU and, if the session needs any, GPUs.
-    /// @return the utilization in millionths, which exceeds one million if the session does not fit
+    /// session slots, memory, CPU and GPUs. GPUs count only if the session needs any.
+    /// @return the utilization in millionths. A value above one million means that the session does not fit
     public long utilizationWith(Resources demand) {
         Resources with = committed.plus(demand);
         long slots = utilization(live + 1L, capacity.sessions());
@@ -41,8 +41,8 @@ public record NodeLoad(Capacity capacity, Resources committed, int live, int sta
         return Math.max(Math.max(slots, gpus), Math.max(memory, cores));
     }
 
-    /// Returns the node's placement weight, which is the number of sessions with this demand that fit on the empty
-    /// node, but at least 1.
+    /// Returns how many sessions with this demand would fit on the empty node, but at least 1. Placement uses this
+    /// number as the node's weight.
     public long weightFor(Resources demand) {
         long slots = capacity.sessions();
         if (demand.memoryBytes() > 0) slots = Math.min(slots, capacity.total().memoryBytes() / demand.memoryBytes());

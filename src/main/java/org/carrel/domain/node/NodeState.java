@@ -44,8 +44,7 @@ import org.carrel.domain.user.Owner.Role;
 /// Other nodes place a session in two steps: a query (`NodeEvent.Query`) and a reservation (`NodeEvent.Reserve`). If
 /// the state changed between the two steps, the response to the reservation reports the change.
 public final class NodeState {
-    /// The maximum number of granted request IDs to remember, and likewise of withdrawn request IDs. Each
-    /// collection uses about 250 KB.
+    /// The maximum size of `grantedRequests` and of `withdrawn`. Each collection uses about 250 KB.
     static final int MAX_REQUEST_IDS = 1024;
     private static final int MAX_WAITERS = 512;
 
@@ -53,12 +52,13 @@ public final class NodeState {
     /// @param written whether the seat's user has been saved to disk
     record Seat(SessionId sharedSession, boolean written) {}
 
+    /// A session, with the data that the node needs to manage it.
     /// @param startTimeout the time allowed from the launch to the first successful probe
-    /// @param app the app to launch, or empty if the session was launched before Carrel started
-    /// @param pendingEnd the reason to stop the session as soon as its launch completes
-    /// @param seat the seat, if the user is in a shared session. Only the shared session counts toward capacity
-    /// @param awaitsFiles whether the launch is waiting for the user's files, and therefore does not count toward
-    ///     the limit on concurrent starts
+    /// @param app the app to launch, or empty if the session is older than this Carrel process
+    /// @param pendingEnd if present, the session is stopped for this reason as soon as its launch completes
+    /// @param seat the user's seat, if the user is in a shared session. A seat uses no capacity of its own
+    /// @param awaitsFiles whether the launch is waiting for the user's files. A waiting launch does not count
+    ///     toward the limit on concurrent session starts
     record Entry(
             Session session,
             Duration startTimeout,
@@ -107,7 +107,7 @@ public final class NodeState {
                     session, startTimeout, app, pendingEnd, seat.map(it -> new Seat(it.sharedSession(), true)));
         }
 
-        /// Returns whether this starting seat is waiting for its shared session.
+        /// Returns whether this entry is a seat that is waiting for its shared session to start.
         boolean waitsForShared() {
             return seat.isPresent()
                     && (seat.get().written()
@@ -169,7 +169,8 @@ public final class NodeState {
         this.draining = draining;
     }
 
-    /// @param epoch a number that increases each time the node starts. Promises from an earlier epoch are invalid
+    /// @param epoch a number that increases each time the node starts. The node rejects reservations that carry an
+    ///     earlier epoch
     public static NodeState empty(NodeRules rules, long epoch) {
         return new NodeState(
                 rules,
@@ -183,8 +184,8 @@ public final class NodeState {
                 false);
     }
 
-    /// Returns the initial state for the sessions found at startup, with the probes, stops and cleanups to resume.
-    /// Running sessions are adopted even if they exceed the capacity.
+    /// Builds the initial state from the sessions that Carrel found at startup. The returned effects resume any
+    /// unfinished probes, stops and cleanups. Running sessions are kept even if they exceed the node's capacity.
     public static Step adopting(NodeRules rules, long epoch, List<Adopted> found, Instant now) {
         NodeChange change = new NodeChange(empty(rules, epoch), now);
         found.forEach(change::adopt);
@@ -211,7 +212,7 @@ public final class NodeState {
         return !entry.session().owner().is(Role.WARM);
     }
 
-    /// Returns true unless the entry is a warm session that is stopping or has ended.
+    /// Returns false only for an unclaimed warm session that is stopping or has ended.
     static boolean stays(Entry entry) {
         return isInUse(entry)
                 || entry.state().isLive()
@@ -255,8 +256,8 @@ public final class NodeState {
         return count(Ended.class);
     }
 
-    /// Returns the load that applies to users' requests. It includes guests and excludes warm sessions, which can
-    /// be evicted.
+    /// Returns the load with which a user's new session competes. People who work on the node without Carrel count
+    /// toward this load. Warm sessions do not count, because they can be evicted.
     public NodeLoad load() {
         return new SessionTransitions(rules, entries, guests, Instant.EPOCH).usersLoad();
     }

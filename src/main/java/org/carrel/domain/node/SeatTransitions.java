@@ -41,14 +41,14 @@ final class SeatTransitions {
         this.now = now;
     }
 
-    /// Returns whether any shared session of the app has a free seat. This method does not check what the session
-    /// has loaded.
+    /// Returns whether any shared session of the app has a free seat, even a session that runs an outdated version
+    /// of the app.
     boolean anyFree(SessionKey key) {
         return sessionsWithFreeSeat(key).findAny().isPresent();
     }
 
-    /// Finds a shared session with a free seat for the request. Ready sessions are preferred, and then the fullest
-    /// session, so that emptier sessions can end.
+    /// Finds a shared session with a free seat. Ready sessions are preferred. Among those, the fullest is chosen,
+    /// so that the others can become empty and end.
     Optional<Entry> findFreeSeat(NodeEvent.Start start) {
         if (start.shared().isEmpty() || start.warm().isEmpty()) return Optional.empty();
         int seats = start.app().launching().seats();
@@ -139,8 +139,8 @@ final class SeatTransitions {
         else if (entry.state() instanceof Starting starting) advanceStartingSeat(entry, starting, shared.orElseThrow());
     }
 
-    /// Advances a starting seat. The seat is persisted as soon as the workload runs, so that it survives a crash.
-    /// The seat becomes ready once it is persisted and the shared session is ready.
+    /// Moves a user's seat in a shared session one step toward ready. Once the shared process runs, the seat is
+    /// persisted to survive a crash. Once the shared session is also ready, the seat becomes ready.
     private void advanceStartingSeat(Entry entry, Starting starting, Entry shared) {
         Optional<Workload> running = SessionTransitions.workload(shared.session());
         if (starting.workload().isEmpty() && running.isPresent()) {
@@ -156,8 +156,8 @@ final class SeatTransitions {
             sessions.put(entry.in(new Starting(starting.deadline(), Optional.empty(), its.fetched())));
     }
 
-    /// Returns the reason to end the seats of a shared session, if any. The log lines are removed, because they
-    /// contain output from all of the session's users.
+    /// If the shared session is stopping or has ended, returns the reason to report to its users. Log lines are
+    /// removed from the reason, because they contain the output of all users.
     private static Optional<End> endReason(Entry shared) {
         return switch (shared.state()) {
             case Draining draining -> Optional.of(draining.because());

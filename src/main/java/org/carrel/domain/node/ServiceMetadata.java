@@ -20,7 +20,7 @@ public final class ServiceMetadata {
 
     private ServiceMetadata() {}
 
-    /// Returns the apps of which the node must run a replica. Invalid app IDs are ignored.
+    /// Returns the services that the node must run. Invalid app IDs are ignored.
     public static Set<AppId> enabledApps(Metadata metadata) {
         Set<AppId> wanted = new HashSet<>();
         metadata.entries().forEach((key, value) -> {

@@ -37,8 +37,8 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner.Role;
 
-/// Applies launches, stops, deadlines and the limit on concurrent starts to a node's sessions. An instance is a mutable
-/// working copy for one state transition.
+/// Launches and stops a node's sessions, and enforces their deadlines and the limit on concurrent launches. An instance
+/// is a mutable working copy for one state transition.
 final class SessionTransitions {
     /// How long an image download may run without reporting progress.
     private static final Duration FETCH_PROGRESS_TIMEOUT = Duration.ofMinutes(5);
@@ -146,8 +146,8 @@ final class SessionTransitions {
         return Optional.of(session);
     }
 
-    /// Stops warm sessions, newest first, until the demand fits. The new session does not start until they have
-    /// exited.
+    /// Stops warm sessions, newest first, until a new session with this demand fits. The new session waits until
+    /// the stopped sessions have exited.
     private void makeRoom(Resources demand) {
         for (Entry entry : List.copyOf(entries.values()).reversed()) {
             if (load(NodeState::stays, guests).fits(demand)) return;
@@ -219,8 +219,8 @@ final class SessionTransitions {
         }
     }
 
-    /// Records the progress of an image download. A download can take minutes, so it counts toward neither the
-    /// limit on concurrent starts nor the start timeout.
+    /// Records the progress of a container image download. A download can take minutes. Meanwhile, the session's
+    /// start timeout does not run, and the session does not count toward the limit on concurrent starts.
     void fetching(SessionId id, OptionalInt percent) {
         Entry entry = entries.get(id);
         if (entry == null
@@ -401,8 +401,8 @@ final class SessionTransitions {
         }
     }
 
-    /// Selects unassigned GPUs. The capacity check guarantees that there are enough. Sessions that started before
-    /// the GPU names were known refer to their GPUs by index.
+    /// Selects GPUs that no live session uses. The earlier capacity check guarantees that there are enough. If a
+    /// session started before Carrel knew the GPU names, it lists its GPUs by index instead.
     private List<String> freeGpus(int wanted) {
         if (wanted == 0) return List.of();
         Set<String> taken = entries.values().stream()
@@ -459,14 +459,14 @@ final class SessionTransitions {
         mutableEntries().put(entry.session().id(), entry);
     }
 
-    /// Returns a collection that is safe to iterate while sessions change. The previous state's map never changes,
-    /// so it needs no copy.
+    /// Returns the entries as a collection that is safe to iterate while sessions change. Until the first write,
+    /// `entries` is the previous state's immutable map and needs no copy.
     private Collection<Entry> snapshot() {
         return areCopied ? List.copyOf(entries.values()) : entries.values();
     }
 
-    /// Returns the map for writing. The map is copied on the first call, because most transitions change no
-    /// session.
+    /// Returns `entries` for writing. The first call copies the previous state's map. Most transitions change no
+    /// session and thus avoid the copy.
     private Map<SessionId, Entry> mutableEntries() {
         if (!areCopied) entries = new LinkedHashMap<>(entries);
         areCopied = true;

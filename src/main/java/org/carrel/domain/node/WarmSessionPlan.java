@@ -16,19 +16,21 @@ import org.carrel.domain.user.Owner.Role;
 /// @param startCount the number of warm sessions to start
 /// @param retire the warm sessions to stop
 public record WarmSessionPlan(int startCount, List<SessionId> retire) {
-    /// The minimum age at which a surplus warm session is stopped. The target can change briefly, for example while
-    /// another node is full or unreachable.
+    /// A surplus warm session is stopped only once it is this old. The node's target count can fluctuate briefly,
+    /// for example while another node is full or unreachable.
     static final Duration MIN_AGE_TO_RETIRE = Duration.ofMinutes(1);
 
     public WarmSessionPlan {
         retire = List.copyOf(retire);
     }
 
-    /// Plans the changes. Sessions that loaded a different version of the app stop immediately. Expired sessions
-    /// are replaced one at a time, each after its replacement is ready. Otherwise sessions that started together
-    /// would expire together and leave no warm session.
+    /// Decides which warm sessions to start and stop. Sessions with an outdated version of the app stop
+    /// immediately.
+    ///
+    /// Expired sessions stop one at a time, each after its replacement is ready. Otherwise sessions of the same age
+    /// would all stop together and leave no warm session.
     /// @param present the app's live warm sessions
-    /// @param loaded identifies what a new session would load
+    /// @param loaded identifies the version of the app that a new session would load
     /// @param ttl the lifetime of a warm session
     /// @param targetCount the target number of warm sessions
     public static WarmSessionPlan of(List<Session> present, String loaded, Duration ttl, int targetCount, Instant now) {

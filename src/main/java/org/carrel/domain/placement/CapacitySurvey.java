@@ -15,7 +15,7 @@ import org.carrel.domain.session.SessionState;
 final class CapacitySurvey {
     private CapacitySurvey() {}
 
-    /// An existing session for the key, and the node that runs it.
+    /// A session that already exists for the requested session key, and the node that runs it.
     record ExistingSession(NodeName node, Session session) {
         boolean isReady() {
             return session.state() instanceof SessionState.Ready;
@@ -27,8 +27,8 @@ final class CapacitySurvey {
     /// @param warm whether a warm session of the app is ready on the node
     record AvailableNode(NodeName node, long epoch, boolean warm) {}
 
-    /// Returns the existing session for the key. If a partition has left several sessions, a ready session is
-    /// preferred.
+    /// Returns the existing session that the nodes reported, if any. After a network partition there can be
+    /// several. A ready session is then preferred.
     static Optional<ExistingSession> holder(Map<NodeName, Report> reports) {
         return reports.entrySet().stream()
                 .flatMap(
@@ -41,11 +41,11 @@ final class CapacitySurvey {
                         .thenComparing(held -> held.node().value()));
     }
 
-    /// Returns the nodes that did not respond and may have a session for the key.
+    /// Returns the nodes that did not respond and may already run the requested session.
     ///
-    /// All unresponsive nodes are returned if another requester may have started the session without this lock
-    /// server's knowledge. Two requesters detect each other through any node that responds to both. Ruling out a
-    /// conflict therefore requires responses from a majority of the nodes that are considered up.
+    /// A competing request may have started the session without the lock server's knowledge. If that cannot be
+    /// ruled out, all unresponsive nodes are returned. Ruling it out requires responses from a majority of the
+    /// nodes that are considered up. Any two majorities share a node, and that node reports the conflict.
     /// @param unconfirmed the nodes on which a reservation may be in progress
     static List<NodeName> unresponsiveHolders(
             PlacementState.Phase.Querying querying,
@@ -91,7 +91,8 @@ final class CapacitySurvey {
                 .toList();
     }
 
-    /// Returns the first reported problem if every candidate reports one. In that case, waiting would not help.
+    /// If every candidate node reports that it cannot start the app, returns the first node's reason. Waiting would
+    /// not help in that case.
     static Optional<String> blockingProblem(List<NodeName> candidates, Map<NodeName, Report> reports) {
         List<String> problems = candidates.stream()
                 .flatMap(node -> Optional.ofNullable(reports.get(node)).stream())
@@ -102,7 +103,7 @@ final class CapacitySurvey {
                 : Optional.of(problems.getFirst());
     }
 
-    /// Returns the request's best queue position among the candidates. Position 1 is served next.
+    /// Returns the request's best position in the queues of the candidate nodes. Position 1 is served next.
     static int position(List<NodeName> candidates, Map<NodeName, Report> reports) {
         int best = Integer.MAX_VALUE;
         for (NodeName node : candidates) {
@@ -113,7 +114,7 @@ final class CapacitySurvey {
         return best == Integer.MAX_VALUE ? 1 : best + 1;
     }
 
-    /// Returns whether a candidate that previously appeared full now appears to have capacity.
+    /// Returns whether any eligible node has room for the session in `now` but had none in `before`.
     static boolean roomAppeared(KnownNodes before, KnownNodes now, PlacementRequest placementRequest) {
         return now.candidates(placementRequest).stream()
                 .anyMatch(

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 public final class Eligibility {
     private Eligibility() {}
 
-    /// Returns the reason why the node is not eligible, as a phrase that follows the node's name. Returns empty if
-    /// the node is eligible.
+    /// Returns why the node cannot run the session, for example "is being drained". Returns empty if the node is
+    /// eligible.
     public static Optional<String> of(KnownNode knownNode, PlacementRequest placementRequest) {
         if (placementRequest
                 .chosen()

@@ -6,16 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.DurationFormat;
 
-/// An estimate of the waiting time in the queue, based on how often sessions ended recently. The model assumes that
-/// sessions keep ending randomly at the same rate. `soon`, `likely` and `late` are the 10th, 50th and 90th percentiles.
-/// The actual wait is shorter when a whole class ends at once, which the model cannot predict.
+/// An estimate of how long a user will wait in the queue. `soon`, `likely` and `late` are the 10th, 50th and 90th
+/// percentiles.
+///
+/// The estimate assumes that sessions keep ending randomly at their recent rate. If a whole class of students leaves at
+/// once, the actual wait is shorter.
 public record ExpectedWait(Duration soon, Duration likely, Duration late) {
-    /// The minimum number of session ends that an estimate requires.
+    /// An estimate requires at least this many ended sessions.
     static final int MIN_SAMPLES = 4;
-    /// The maximum number of session ends to use. Only the latest are used, because older data says little about
-    /// the current rate.
+    /// An estimate uses at most this many of the most recently ended sessions. Older data says little about the
+    /// current rate.
     static final int MAX_SAMPLES = 17;
-    /// Session ends that are older than this are ignored.
+    /// An estimate ignores sessions that ended longer ago than this.
     public static final Duration MAX_SAMPLE_AGE = Duration.ofHours(6);
 
     private static final Duration MAX_ESTIMATE = Duration.ofDays(1);
@@ -52,9 +54,13 @@ public record ExpectedWait(Duration soon, Duration likely, Duration late) {
         return Duration.ofMillis(Math.round(millis * ratio));
     }
 
-    /// Returns a quantile of the ratio of two mean waiting times, over `position` and `counted` session ends. The
-    /// ratio follows an F distribution. Both means are random, so few samples give a wide range. Source: E.
-    /// Paulson, "An approximate normalization of the analysis of variance distribution", 1942.
+    /// Returns a quantile of the ratio between the future and the observed mean time between session ends. The
+    /// ratio follows an F distribution. Both means are random, so few samples give a wide range.
+    ///
+    /// Source: E. Paulson, "An approximate normalization of the analysis of variance distribution", 1942.
+    /// @param position how many more sessions must end
+    /// @param counted how many session ends were observed
+    /// @param normal the same quantile of the standard normal distribution
     private static double ratio(int position, int counted, double normal) {
         double a = 1 / (9.0 * position);
         double b = 1 / (9.0 * counted);

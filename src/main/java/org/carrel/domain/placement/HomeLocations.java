@@ -16,10 +16,11 @@ public record HomeLocations(Map<Owner, Entry> entries) {
     public static final int MAX_ENTRIES = 20_000;
     public static final HomeLocations EMPTY = new HomeLocations(Map.of());
 
-    /// @param version a number that starts at 1 and increases with every move. It is not reset when the user name
-    ///     passes to another account
-    /// @param account the account that owns the home. Empty if the owner is not a person, or if an earlier version
-    ///     of Carrel reported the entry
+    /// The location of one home directory.
+    /// @param version starts at 1 and increases each time the home directory moves. It is not reset when another
+    ///     account takes over the user name
+    /// @param account the account that owns the home directory. Empty if the owner is not a person, or if an
+    ///     earlier Carrel release reported the entry
     public record Entry(NodeName node, long version, Optional<AccountId> account) {
         private static final Comparator<Entry> WINNER_LAST = Comparator.comparingLong(Entry::version)
                 .thenComparing(entry -> entry.node().value(), Comparator.reverseOrder())
@@ -33,8 +34,8 @@ public record HomeLocations(Map<Owner, Entry> entries) {
             this(node, version, Optional.empty());
         }
 
-        /// Returns the entry with the higher version. If both sides of a partition chose a node, the node whose
-        /// name sorts first wins.
+        /// Returns the entry with the higher version. The versions can be equal if both sides of a network
+        /// partition chose a home node. The node whose name sorts first then wins.
         public Entry merge(Entry other) {
             return WINNER_LAST.compare(this, other) >= 0 ? this : other;
         }

@@ -10,28 +10,29 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.FencingToken;
 import org.carrel.domain.session.SessionKey;
 
-/// Serializes the start requests for each session key, so that the second request of a double click finds the session
-/// that the first started. Every node is the lock server for a share of the keys (`KnownNodes.lockServer`), regardless
-/// of which apps it can run.
+/// Lets only one start request per session key proceed at a time. After a double click, for example, the second request
+/// waits and then finds the first request's session.
 ///
-/// The lock only orders requests. The queried nodes guarantee that a key is not started twice (`FencingTokens`).
-/// Without the lock server, competing requests would only delay each other for longer.
+/// Every node is the lock server for some keys (`KnownNodes.lockServer`), regardless of which apps it can run. The lock
+/// only reduces the delays that competing requests cause each other. `FencingTokens` is what prevents duplicate
+/// sessions.
 ///
 /// The state is immutable and is kept only in memory. A restarted lock server has a new epoch and no locks.
 public final class KeyLock {
     /// The time after which a token expires.
     public static final Duration TOKEN_TTL = Duration.ofSeconds(3);
-    /// How long the outcome of a token is remembered. This is longer than a new session takes to appear in every
-    /// node's view.
+    /// How long the lock server remembers where a lock holder started its session. Every node learns of a new
+    /// session within this time.
     static final Duration OUTCOME_RETENTION = Duration.ofSeconds(60);
     /// The retry interval while another request holds the lock.
     static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     /// The maximum number of keys, which together use about 2 MiB.
     static final int MAX_KEYS = 4096;
 
-    /// @param after the requester's previous token number, from the call that acquired this token
-    /// @param running whether the token has not been released. It may still have expired
-    /// @param until when the token expires or, after its release, when its outcome is discarded
+    /// The state of the lock for one session key.
+    /// @param after the sequence number of the requester's previous token
+    /// @param running true until the token is released, even if the token has expired
+    /// @param until if `running`, when the token expires. Otherwise, when this entry is discarded
     private record Entry(
             String requester,
             long after,
@@ -44,8 +45,9 @@ public final class KeyLock {
             return running && now.isBefore(until);
         }
 
-        /// Returns whether the call is a delayed duplicate of the call whose token was already released. A new
-        /// call would carry the number of the released token.
+        /// Returns whether `take` is a delayed duplicate of an `Acquire` call whose lock has since been
+        /// released. A duplicate has the same `after` value as the original call. A new call would pass the
+        /// released token's sequence number instead.
         boolean isLateDuplicate(KeyLockCall.Acquire take) {
             return !running && requester.equals(take.requester()) && after == take.after();
         }
@@ -123,8 +125,8 @@ public final class KeyLock {
         return new Step(new KeyLock(node, epoch, number, next), acquired(given, TOKEN_TTL));
     }
 
-    /// Returns whether the outcome of an earlier token is unknown. A requester always knows the outcome of its own
-    /// token.
+    /// Returns whether a previous lock holder may have started a session without reporting it. The requester's own
+    /// previous attempt does not count, because the requester knows that result.
     private static boolean isOutcomeUnknown(Entry before, String requester) {
         return before.unsettled() || before.running() && !before.requester().equals(requester);
     }

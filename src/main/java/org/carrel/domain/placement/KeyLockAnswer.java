@@ -9,9 +9,9 @@ import org.carrel.domain.node.FencingToken;
 public sealed interface KeyLockAnswer {
     /// The requester now holds the lock.
     /// @param remaining the time until the token expires
-    /// @param holder a hint about the node on which the previous token for this key placed its session
-    /// @param unsettled whether an earlier token expired without being released, in which case its requester may
-    ///     have started a session on any node
+    /// @param holder the node on which the previous requester placed the session. This value may be out of date
+    /// @param unsettled whether an earlier requester let its lock expire. That requester may have started a session
+    ///     on any node
     record Acquired(FencingToken token, Duration remaining, Optional<NodeName> holder, boolean unsettled)
             implements KeyLockAnswer {}
 

@@ -9,9 +9,10 @@ import org.carrel.domain.session.SessionKey;
 public sealed interface KeyLockCall {
     SessionKey key();
 
-    /// Acquires the lock for a key. Repeating the call returns the same token.
+    /// Acquires the lock for a session key. Repeating the call returns the same fencing token.
     /// @param requester the ID of one placement on one gateway
-    /// @param after the number of the requester's previous token, initially 0. The new token has a higher number
+    /// @param after the sequence number of the requester's previous token, initially 0. The new token gets a higher
+    ///     sequence number
     record Acquire(SessionKey key, String requester, long after) implements KeyLockCall {}
 
     /// Releases the lock for a key.

@@ -9,15 +9,15 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.session.SessionKey;
 
-/// The last known state of a node, as seen by the node that places a session. The information may be out of date, so
-/// the target node makes the final decision.
-/// @param reach whether the node appears reachable from the local node
-/// @param since when the local node first saw the node as a member, by the local monotonic clock
-/// @param apps the apps that the node can run
+/// What the local node knows about one cluster member when placing a session. The information may be out of date, so
+/// the selected member makes the final decision.
+/// @param reach whether the member appears reachable
+/// @param since when the member was first seen in the cluster, by the local monotonic clock
+/// @param apps the apps that the member can run
 /// @param labels the labels that are matched against apps' placement constraints
 /// @param load the last reported load
-/// @param keys the last reported keys of the node's live sessions. If the node does not respond, it is assumed that
-///     these sessions may still exist
+/// @param keys the last reported keys of the member's live sessions. If the member does not respond, placement assumes
+///     that these sessions may still exist
 public record KnownNode(
         NodeName name,
         Reach reach,

@@ -19,8 +19,8 @@ public record KnownNodes(List<KnownNode> members) {
     /// The largest cluster in which every node is queried for an existing session.
     public static final int MAX_NODES_TO_QUERY_ALL = 50;
 
-    /// How long a member must have been known before it can be a lock server. Until then, other nodes may not know
-    /// the member.
+    /// A new node can become a lock server only after this time in the cluster. Until then, some nodes may not know
+    /// about it.
     public static final Duration MIN_LOCK_SERVER_AGE = Duration.ofSeconds(5);
 
     /// The number of candidates that are queried at once.
@@ -44,10 +44,10 @@ public record KnownNodes(List<KnownNode> members) {
         return member(name).filter(KnownNode::isUp).isPresent();
     }
 
-    /// Returns the node that serializes the start requests for a key. All reachable members are considered,
-    /// eligible or not, so that draining, app changes and load do not move the lock.
+    /// Returns the node that holds the lock for a session key. Any reachable node qualifies, even one that cannot
+    /// run the app. The lock therefore stays in place when a node is drained or when its apps or load change.
     /// @param now the current time, from the same clock as `KnownNode.since`
-    /// @return the lock server, or empty if no member is reachable
+    /// @return the lock server, or empty if no node is reachable
     public Optional<NodeName> lockServer(SessionKey key, Instant now) {
         Instant latest = now.minus(MIN_LOCK_SERVER_AGE);
         List<RendezvousHash.WeightedNode> reached = new ArrayList<>();
@@ -61,8 +61,8 @@ public record KnownNodes(List<KnownNode> members) {
         return order.isEmpty() ? Optional.empty() : Optional.of(order.getFirst());
     }
 
-    /// Returns the eligible nodes in rendezvous order of the session key. All nodes that know the same members
-    /// compute the same order.
+    /// Returns the eligible nodes, ordered by rendezvous hashing of the session key. All callers with the same
+    /// member list get the same order.
     public List<NodeName> candidates(PlacementRequest placementRequest) {
         List<RendezvousHash.WeightedNode> eligible = new ArrayList<>();
         for (KnownNode member : members)
@@ -71,9 +71,11 @@ public record KnownNodes(List<KnownNode> members) {
     }
 
     /// Selects the home node for a user who has none yet. Nodes with free capacity are preferred, because a user
-    /// without files need not wait for a full node. The hash key is only the user, so that two concurrent first
-    /// starts agree. For an app's storage, load and demand are ignored, because they differ between users who open
-    /// the app at the same time.
+    /// without files need not wait for a full node. Only the user name is hashed, so two concurrent requests from
+    /// one user select the same node.
+    ///
+    /// This method also selects the node for an app's storage. In that case it ignores load and demand. Those
+    /// values can differ between concurrent users, who must all select the same node.
     public Optional<NodeName> newHome(PlacementRequest placementRequest) {
         PlacementRequest anywhere = placementRequest.with(new HomeLocation.Shared());
         List<KnownNode> eligible = members.stream()
@@ -95,9 +97,10 @@ public record KnownNodes(List<KnownNode> members) {
                 .findFirst();
     }
 
-    /// Returns the nodes to query for an existing session. These are all nodes that run sessions or, in a large
-    /// cluster, the first candidates and the nodes that reported the key. Gateway-only nodes are omitted, so a
-    /// failed gateway delays no request.
+    /// Returns the nodes to ask whether the session already exists. Normally these are all nodes that run sessions.
+    /// A large cluster asks only the top-ranked eligible nodes and the nodes that reported the session key.
+    ///
+    /// Gateway-only nodes are never asked, so a failed gateway delays no request.
     public List<NodeName> possibleHolders(PlacementRequest placementRequest) {
         List<NodeName> running = members.stream()
                 .filter(KnownNode::runsSessions)

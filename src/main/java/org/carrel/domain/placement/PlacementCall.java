@@ -23,8 +23,8 @@ public sealed interface PlacementCall {
     /// @param selection the options that the app must offer on that node
     record Query(NodeEvent.Query query, Selection selection) implements PlacementCall {}
 
-    /// A reservation for the node's agent, which adds its own definition of the app and a new session ID.
-    /// @param epoch the epoch from the node's report
+    /// Asks a node to reserve a session. The node supplies its own definition of the app and a new session ID.
+    /// @param epoch the epoch that the node returned for the preceding query
     /// @param selection the options with which the session starts
     record Reserve(
             SessionKey key, String requestId, FencingToken token, long epoch, Duration waited, Selection selection)

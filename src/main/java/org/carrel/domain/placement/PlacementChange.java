@@ -121,10 +121,11 @@ final class PlacementChange {
         }
     }
 
-    /// Releases a token that arrived too late, so that it does not block other requests.
+    /// Releases a lock that was granted after this placement stopped waiting for it. The lock would otherwise block
+    /// other requests.
     private void releaseLateToken(NodeName from, KeyLockAnswer answer) {
         if (!(answer instanceof KeyLockAnswer.Acquired yours)) return;
-        // Otherwise the lock server would treat the next call as a duplicate.
+        // Record the sequence number. Otherwise the lock server would treat the next `Acquire` as a duplicate.
         lastToken = Math.max(lastToken, yours.token().number());
         if (heldLock().map(HeldLock::token).equals(Optional.of(yours.token()))) return;
         releaseToken(new HeldLock(yours.token(), from, yours.holder(), yours.unsettled()));
@@ -489,7 +490,7 @@ final class PlacementChange {
                 new NodeEvent.Withdraw(placementRequest.key(), request.requestId(), extent, reason));
     }
 
-    /// Releases the token. The call is not retried, because an unreleased token expires.
+    /// Releases the lock. The call is not retried, because the lock expires anyway.
     private void releaseToken(HeldLock heldLock) {
         sends.add(new Send(heldLock.by(), releaseCall(heldLock, Optional.empty())));
     }

@@ -37,7 +37,8 @@ public record PlacementRequest(
                 Selection.NONE);
     }
 
-    /// The owner of the home that the session uses: its user, or its app's storage.
+    /// Returns whose directory the session uses. If the session uses the app's storage, this is the owner of that
+    /// storage. Otherwise it is the session's user.
     public Owner homeOwner() {
         return home instanceof HomeLocation.Local local ? local.storage().orElse(key.owner()) : key.owner();
     }

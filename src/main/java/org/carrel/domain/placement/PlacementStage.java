@@ -61,13 +61,13 @@ public sealed interface PlacementStage {
 
         @Override
         public String sentence() {
-            return limit.describe() + (limit.most() == 1 ? " is in use" : " are in use") + ", and you are number "
+            return limit.describe() + (limit.max() == 1 ? " is in use" : " are in use") + ", and you are number "
                     + position + " in line; your session will start when another session ends";
         }
     }
 
-    /// One of these unresponsive nodes may already run the session. No session starts until they respond, or until
-    /// the user chooses to start on another node.
+    /// One of these unresponsive nodes may already run the session. The request waits until the nodes respond or
+    /// the user chooses to start elsewhere.
     record HolderUnresponsive(List<NodeName> nodes) implements PlacementStage {
         @Override
         public String word() {
@@ -84,7 +84,7 @@ public sealed interface PlacementStage {
     }
 
     /// The user's home node cannot accept the session now.
-    /// @param reason a phrase that follows the node's name in a sentence
+    /// @param reason a phrase about the node, such as "is being drained"
     record HomeUnavailable(NodeName node, String reason) implements PlacementStage {
         @Override
         public String word() {

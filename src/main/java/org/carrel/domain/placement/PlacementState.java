@@ -31,29 +31,31 @@ import org.carrel.domain.node.NodeAnswer.Report;
 public final class PlacementState {
     /// The interval at which unanswered calls are resent.
     static final Duration RESEND_INTERVAL = Duration.ofMillis(200);
-    /// The interval at which unanswered queries are resent. It is shorter because all further steps wait for the
-    /// queries.
+    /// The interval at which unanswered queries are resent. It is shorter than `RESEND_INTERVAL`, because all
+    /// further steps wait for the queries.
     static final Duration QUERY_RESEND_INTERVAL = Duration.ofMillis(150);
     /// The initial timeout for a query. It doubles after each attempt that times out, so that busy nodes are not
     /// queried faster than they can respond.
     static final Duration QUERY_TIMEOUT = Duration.ofMillis(600);
-    /// The maximum timeout for a query, which leaves enough time to reserve before the token expires.
+    /// The maximum timeout for a query. It leaves enough time to reserve a session before the lock on the session
+    /// key expires.
     static final Duration MAX_QUERY_TIMEOUT = Duration.ofMillis(1_800);
-    /// The timeout for a query if all missing responses are from nodes that are considered unreachable.
+    /// The query timeout that applies once only unreachable nodes have yet to respond.
     static final Duration UNREACHABLE_QUERY_TIMEOUT = Duration.ofMillis(100);
-    /// How long before its expiry a token is released.
+    /// A placement gives up its lock this long before the lock expires.
     static final Duration TOKEN_EXPIRY_MARGIN = Duration.ofMillis(500);
     /// The interval between the queries of a queued request. Requests further back in the queue use a multiple of
     /// this interval.
     static final Duration POLL_INTERVAL = Duration.ofMillis(400);
-    /// The number of queue positions after which the interval between queries grows by one step.
+    /// A queued request adds one `POLL_INTERVAL` to its polling interval for every this many positions in the
+    /// queue.
     static final int POSITIONS_PER_POLL_STEP = 16;
     /// The maximum interval between the queries of a queued request.
     static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(4);
     /// A request is abandoned if the waiting user does not renew it within this time.
     public static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(60);
-    /// How long the final releases and withdrawals are retried. After this time, the nodes have expired the request
-    /// themselves.
+    /// How long a finished placement keeps trying to release its lock and leave the nodes' queues. After this time,
+    /// the nodes have expired the request themselves.
     static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
     /// The values that stay constant during a placement.
@@ -62,13 +64,15 @@ public final class PlacementState {
     record Request(PlacementRequest placementRequest, String requestId, String requester) {}
 
     sealed interface Phase {
-        /// @param startedAt the earliest time at which the token may have been issued
+        /// The placement is waiting for the lock on the session key.
+        /// @param startedAt the earliest time at which the lock may have been granted
         record Locking(Optional<NodeName> lockServer, Instant startedAt, Instant nextSendAt) implements Phase {}
 
-        /// @param startedAt the earliest time at which the token may have been issued
+        /// The placement holds the lock and is querying the nodes.
+        /// @param startedAt the earliest time at which the lock may have been granted
         /// @param queriedAt when the latest batch of nodes was queried
         /// @param queried the queried nodes, in order
-        /// @param reports the responses that were received for this token
+        /// @param reports the responses in the current attempt
         record Querying(
                 HeldLock heldLock,
                 Instant startedAt,
@@ -78,7 +82,7 @@ public final class PlacementState {
                 Map<NodeName, Report> reports)
                 implements Phase {}
 
-        /// @param next the nodes to try if this node refuses, in order
+        /// @param next the nodes to try, in order, if the node `at` refuses the reservation
         record Reserving(
                 HeldLock heldLock,
                 Instant startedAt,
@@ -107,13 +111,14 @@ public final class PlacementState {
         }
     }
 
-    /// The state that is kept across attempts. The lists are ordered and have no duplicates, so that the same
-    /// events always produce the same calls.
-    /// @param lastToken the number of the latest token
-    /// @param timeouts the number of attempts that failed because a supposedly reachable node did not respond
+    /// The state that a placement keeps across attempts. The lists are ordered and have no duplicates, so that the
+    /// same events always produce the same calls.
+    /// @param lastToken the sequence number of the latest fencing token
+    /// @param timeouts how many attempts failed because a supposedly reachable node did not respond
     /// @param queuedSince when the user started waiting for capacity
     /// @param ignoreUnresponsive whether the user chose not to wait for unresponsive nodes
-    /// @param unconfirmed the nodes that were sent a reservation and have not responded to a later token since
+    /// @param unconfirmed the nodes on which an earlier reservation may still succeed. A node leaves this list when
+    ///     it answers a query with a later token
     /// @param touched the nodes that may have stored state for this request
     /// @param renewed when the user last renewed the request
     record Progress(
@@ -167,9 +172,8 @@ public final class PlacementState {
         return change.step();
     }
 
-    /// Updates the home location between attempts. A home can move while its user waits, for example when a replica
-    /// is promoted. An attempt in progress keeps its original location.
-    /// @param home the current location
+    /// Updates the location of the user's home directory. The directory can move while the user waits, for example
+    /// when its replica is promoted. If a placement attempt is in progress, this method changes nothing.
     public PlacementState withCurrentHome(HomeLocation home) {
         if (!isPaused() || !(home instanceof HomeLocation.Local(var node, var _)) || node.isEmpty()) return this;
         Request moved = new Request(request.placementRequest().with(home), request.requestId(), request.requester());

@@ -18,9 +18,9 @@ public interface PlacementStrategy {
     PlacementStrategy FEWEST_SESSIONS = (offers, demand) ->
             sorted(offers, Comparator.comparingInt(offer -> offer.load().live()));
 
-    /// Prefers the fullest node below the high-water mark, so that elastic nodes can become empty. While any
-    /// session is starting, sessions are spread instead, because concurrent starts on one node slow each other
-    /// down.
+    /// Prefers the fullest node below `HIGH_WATER`, so that other nodes can become empty in an elastic cluster.
+    /// While any session is starting, this strategy behaves like `SPREAD`. Sessions that start together on one node
+    /// would slow each other down.
     PlacementStrategy PACK = (offers, demand) -> {
         boolean quiet = offers.stream()
                 .allMatch(offer -> offer.load().starting() + offer.load().queued() == 0);
@@ -30,8 +30,8 @@ public interface PlacementStrategy {
     /// The utilization up to which `PACK` fills a node, in millionths of its capacity.
     long HIGH_WATER = 900_000;
 
-    /// @param offers the offers in rendezvous order of the session key, which breaks ties
-    /// @return the same offers, best first
+    /// Sorts the offers, best first. Equally good offers keep their order.
+    /// @param offers the offers, ordered by rendezvous hashing of the session key
     List<Offer> ranked(List<Offer> offers, Resources demand);
 
     private static Comparator<Offer> emptiestFirst(Resources demand) {

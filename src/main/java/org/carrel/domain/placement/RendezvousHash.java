@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.List;
 import org.carrel.domain.machine.NodeName;
 
-/// Weighted rendezvous hashing. Each node gets a score for the subject, and the nodes are sorted by score. Adding or
-/// removing a node moves only the subjects for which that node ranks first. A node of weight 2 ranks first twice as
-/// often as a node of weight 1.
+/// Ranks nodes for an item, such as a session key, with weighted rendezvous hashing. Adding or removing a node moves
+/// only the items for which that node ranks first. A node of weight 2 ranks first twice as often as a node of weight 1.
 ///
-/// The score is an exponential variate, `-ln(u) / weight`, where `u` is the hash of the subject and the node (Thaler
-/// and Ravishankar, 1998; weights from Schindelhauer and Schomaker, 2005). The score is computed with integers and with
-/// log2 instead of ln, so that all machines round identically.
+/// Nodes are sorted by the score `-ln(u) / weight`, where `u` is the hash of the item and the node. The code uses
+/// integers and log2 instead of ln, so that all machines round identically.
+///
+/// Sources: Thaler and Ravishankar, 1998; for the weights, Schindelhauer and Schomaker, 2005.
 public final class RendezvousHash {
     private static final int FRACTION_BITS = 30;
     private static final long MAX_WEIGHT = 1L << 24;

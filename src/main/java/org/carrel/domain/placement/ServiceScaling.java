@@ -12,8 +12,8 @@ import org.carrel.domain.node.NodeLoad;
 /// A plan to scale a service to its target number of replicas, with at most one replica per node.
 /// @param missing the number of replicas to start
 /// @param candidates the eligible nodes with free capacity, least loaded first. The list includes spare nodes in case a
-///     start fails
-/// @param surplus the nodes on which to stop replicas, which are the most loaded nodes that run the service
+///     replica fails to start
+/// @param surplus the nodes that must stop their replica. The most loaded nodes are chosen
 public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeName> surplus) {
     public static final int MAX_REPLICAS = 1000;
 
@@ -48,8 +48,8 @@ public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeNa
         return new ServiceScaling(missing, candidates, surplus);
     }
 
-    /// Explains why nodes without a replica cannot run one.
-    /// @return at most three phrases, one per node
+    /// Explains why the nodes outside `running` cannot run the service.
+    /// @return at most three phrases, such as "n2 has no free capacity"
     public static List<String> exclusionReasons(
             KnownNodes knownNodes, PlacementRequest placementRequest, Set<NodeName> running) {
         return knownNodes.members().stream()

@@ -3,12 +3,14 @@ package org.carrel.domain.placement;
 import java.util.List;
 
 /// A hash function that gives the same result on every node and in every version of Carrel, so that all gateways rank
-/// nodes identically. The hash is not cryptographic, because influencing the choice of a node gives no advantage.
+/// nodes identically. It need not be cryptographic, because an attacker gains nothing by influencing the choice of a
+/// node.
 ///
 /// The function applies 64-bit FNV-1a (draft-eastlake-fnv, 2.1) to the UTF-16 code units of each string, low byte
-/// first. Each string is terminated with 0xffff, which no string contains, so "ab","c" differs from "a","bc". The high
-/// bits of FNV vary too little for short strings, so the result is mixed with the SplitMix64 finalizer (Steele, Lea,
-/// Flood: "Fast splittable pseudorandom number generators", 2014).
+/// first. The terminator 0xffff follows each string and occurs in none. Thus "ab","c" differs from "a","bc".
+///
+/// For short strings, the high bits of FNV vary too little. The SplitMix64 finalizer therefore mixes the result
+/// (Steele, Lea, Flood: "Fast splittable pseudorandom number generators", 2014).
 public final class StableHash {
     private static final long OFFSET = 0xcbf29ce484222325L;
     private static final long PRIME = 0x100000001b3L;

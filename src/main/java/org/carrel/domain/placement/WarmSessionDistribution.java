@@ -15,8 +15,8 @@ import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner.Role;
 
-/// Distributes an app's warm sessions across the cluster. Each session goes to the node that has the fewest relative to
-/// its size. All nodes that know the same members compute the same result, so no coordination is needed.
+/// Distributes an app's warm sessions across the cluster, in proportion to each node's capacity. All nodes with the
+/// same view of the cluster compute the same result, so they need not coordinate.
 public final class WarmSessionDistribution {
     private WarmSessionDistribution() {}
 

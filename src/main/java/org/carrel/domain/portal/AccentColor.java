@@ -63,7 +63,8 @@ public record AccentColor(int rgb) {
         return shade;
     }
 
-    /// Tints the background with as much of this color as still leaves the color readable on it.
+    /// Mixes up to `maxPercent` of this color into the background. Uses less if text in this color would otherwise
+    /// be unreadable on the result.
     private AccentColor wash(int background, int maxPercent) {
         int percent = maxPercent;
         while (percent > 0 && contrast(rgb, mixed(background, PERCENT - percent).rgb) < MIN_CONTRAST) percent--;

@@ -20,8 +20,8 @@ public record Allowance(IdlePolicy idle, List<Limit> limits, List<Budget> budget
         return new Allowance(
                 idle,
                 limits.stream()
-                        .map(limit -> limit.counted().isOneUsers()
-                                ? new Limit(limit.counted(), limit.most() + grant.sessions())
+                        .map(limit -> limit.scope().isOneUsers()
+                                ? new Limit(limit.scope(), limit.max() + grant.sessions())
                                 : limit)
                         .toList(),
                 budgets.stream()

@@ -13,11 +13,11 @@ import org.carrel.domain.app.Quota;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.user.Owner;
 
-/// The quota settings of all groups. If several rules specify the same setting, they are combined as follows:
+/// The quota settings of all user groups. Each setting is resolved as follows:
+/// * If several of a user's groups specify it, the most generous group value applies.
+/// * If the app also specifies it, the stricter of the app's value and the group value applies.
+/// * If the app only uses the default, the group value applies.
 ///
-/// - Among a user's groups, the most generous value applies. Groups that do not specify the setting are ignored.
-/// - The app's own setting applies as well, so the stricter of the two takes effect. If the app uses the default value,
-///   the group's value replaces it.
 /// @param rules the rules, keyed by group name
 public record GroupRules(Map<String, GroupRule> rules) {
     public static final GroupRules NONE = new GroupRules(Map.of());
@@ -66,8 +66,8 @@ public record GroupRules(Map<String, GroupRule> rules) {
         return budgets;
     }
 
-    /// Returns the group against whose shared limit a user's sessions count. This is the user's group with the
-    /// highest such limit, so each session counts only once.
+    /// Returns the one group against which a user's sessions count. Of the user's groups, this is the group with
+    /// the highest total session limit.
     public Optional<String> accountingGroup(Set<String> groups) {
         return groups.stream()
                 .filter(group -> sessions(group).isPresent())

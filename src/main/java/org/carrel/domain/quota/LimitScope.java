@@ -30,7 +30,8 @@ public sealed interface LimitScope {
         };
     }
 
-    /// Returns whether the scope covers only one user, who can therefore get below the limit by stopping a session.
+    /// Returns whether the scope covers only one user's sessions. Such a user can get below the limit by stopping a
+    /// session.
     default boolean isOneUsers() {
         return this instanceof OfUser || this instanceof OfUserInApp;
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.session.SessionKey;
 
-/// Counts the sessions under each limit while the admission of waiting requests is simulated.
+/// Counts the sessions that fall under each limit. The caller can add queued requests to simulate admitting them.
 final class LimitUsage {
     private final SessionCount sessionCount;
     private final Set<SessionKey> taken;
@@ -28,9 +28,7 @@ final class LimitUsage {
     }
 
     Optional<Limit> reached(List<Limit> limits) {
-        return limits.stream()
-                .filter(limit -> of(limit.counted()) >= limit.most())
-                .findFirst();
+        return limits.stream().filter(limit -> of(limit.scope()) >= limit.max()).findFirst();
     }
 
     void add(SessionKey key) {

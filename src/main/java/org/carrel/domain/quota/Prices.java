@@ -4,8 +4,8 @@ import static org.carrel.domain.Require.require;
 
 import org.carrel.domain.machine.Resources;
 
-/// The prices of sessions on the organization's own machines, in millionths of the currency unit. Cloud instances are
-/// billed at their engine's price instead.
+/// The prices of sessions on the organization's own machines, in millionths of the currency unit. They do not apply to
+/// cloud instances, whose price comes from the pool's engine.
 /// @param coreHour the price of using one core for an hour
 /// @param gibHour the price of using one GiB of memory for an hour
 public record Prices(long coreHour, long gibHour) {

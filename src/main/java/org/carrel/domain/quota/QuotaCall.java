@@ -9,8 +9,8 @@ import org.carrel.domain.session.SessionKey;
 public sealed interface QuotaCall {
     SessionKey key();
 
-    /// Requests a permit to start a session. The call is repeated while the user waits, including while the user
-    /// waits for capacity.
+    /// Requests a permit to start a session. The caller repeats this call as long as the user waits, either for the
+    /// permit or for a node with free capacity.
     /// @param requestId the idempotency key of the request
     /// @param limits all limits that apply to the session
     /// @param waits whether to queue the request if a limit has been reached
@@ -29,8 +29,8 @@ public sealed interface QuotaCall {
         }
     }
 
-    /// Reports that the request started this session. The permit keeps counting until the session's node also
-    /// reports the session.
+    /// Tells the quota server that the request started this session. The request's permit counts toward the limits
+    /// until the session appears in its node's report.
     record Started(SessionKey key, String requestId, SessionId session) implements QuotaCall {}
 
     /// Releases the permit of a request that will not start a session.

@@ -16,26 +16,27 @@ import org.carrel.domain.session.IdempotencyKey;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 
-/// Enforces session limits for the whole cluster. A single node does this, so that two concurrent starts cannot both
-/// get the last allowed session.
+/// Enforces session limits for the whole cluster by issuing permits to start sessions. It runs on a single node, the
+/// quota server, so that two requests cannot both get the last allowed session.
 ///
-/// The count includes the sessions that nodes report (`SessionCount`) and the permits whose sessions have not been
-/// reported yet. A limit is therefore never exceeded while the quota server runs and receives reports from all nodes. A
-/// successor does not know the outstanding permits, so after a failover a limit can be exceeded by the starts that were
-/// in progress.
+/// The count includes the sessions that nodes report (`SessionCount`) and the permits for sessions not yet reported.
+/// While the quota server receives reports from all nodes, no limit is exceeded. After a failover, the new quota server
+/// does not know the earlier permits. Sessions that were starting at that time can then exceed a limit.
 ///
-/// Requests that reach a shared limit are queued in order of arrival. A request never gets a permit that an earlier
-/// request could use.
+/// If a limit that several users share is reached, requests queue in order of arrival. A request never gets a permit
+/// that an earlier request could use.
 ///
 /// The state is immutable and is kept only in memory.
 public final class QuotaDecider {
-    /// The lifetime of a permit. It exceeds the renewal timeout of a placement, which can start a session until
-    /// that timeout expires.
+    /// The lifetime of a permit to start a session. A request can still start its session up to
+    /// `PlacementState.RENEWAL_TIMEOUT` after its last renewal, so the permit must last longer.
     static final Duration PERMIT_TTL = Duration.ofSeconds(75);
-    /// The maximum number of permits, and also of queued requests. Each uses about 250 bytes.
+    /// The maximum number of permits. The same limit applies to queued requests. One permit or request uses about
+    /// 250 bytes.
     static final int MAX_PERMITS = 4096;
 
-    /// The grace period for a late retry, which allows time for a page to reload.
+    /// How late a queued request may poll before later requests can overtake it. This allows time for a page to
+    /// reload.
     private static final Duration RETRY_GRACE = Duration.ofSeconds(3);
 
     /// The permit of one request. Permits for the same session key count once.
@@ -68,7 +69,8 @@ public final class QuotaDecider {
         };
     }
 
-    /// Removes expired entries, and the permits whose sessions the nodes have reported.
+    /// Removes expired permits and expired queued requests. Also removes each permit whose session now appears in
+    /// `sessionCount`.
     private QuotaDecider pruned(SessionCount sessionCount, Instant now) {
         Map<IdempotencyKey, Permit> open = new LinkedHashMap<>(permits);
         open.values().removeIf(permit -> !now.isBefore(permit.until()));
@@ -110,17 +112,16 @@ public final class QuotaDecider {
     private Optional<QuotaAnswer.LimitReached> reached(
             QuotaCall.Acquire acquire, LimitUsage usage, List<Waiter<List<Limit>>> before, SessionCount sessionCount) {
         Map<LimitScope, Integer> used = new HashMap<>();
-        for (Limit limit : acquire.limits()) used.put(limit.counted(), usage.of(limit.counted()));
+        for (Limit limit : acquire.limits()) used.put(limit.scope(), usage.of(limit.scope()));
         for (Waiter<List<Limit>> waiter : before)
             if (usage.reached(waiter.wants()).isEmpty())
                 usage.add(waiter.request().key());
         return usage.reached(acquire.limits())
                 .map(limit -> new QuotaAnswer.LimitReached(
-                        limit, used.getOrDefault(limit.counted(), 0), sessionCount.isEnding(limit.counted()), (int)
+                        limit, used.getOrDefault(limit.scope(), 0), sessionCount.isEnding(limit.scope()), (int)
                                 before.stream()
                                         .filter(waiter -> waiter.wants().stream()
-                                                .anyMatch(
-                                                        other -> other.counted().equals(limit.counted())))
+                                                .anyMatch(other -> other.scope().equals(limit.scope())))
                                         .count()));
     }
 

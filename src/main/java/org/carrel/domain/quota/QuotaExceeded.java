@@ -19,7 +19,7 @@ public sealed interface QuotaExceeded {
     record Sessions(Limit limit, int used) implements QuotaExceeded {
         @Override
         public Optional<AppId> app() {
-            return limit.counted() instanceof LimitScope.OfUserInApp(var user, var app)
+            return limit.scope() instanceof LimitScope.OfUserInApp(var user, var app)
                     ? Optional.of(app)
                     : Optional.empty();
         }
@@ -27,7 +27,7 @@ public sealed interface QuotaExceeded {
         @Override
         public String sentence() {
             String ofApp = app().map(app -> " of " + app).orElse("");
-            return (limit.most() == 1 ? "you can run 1 session" : "you can run " + limit.most() + " sessions") + ofApp
+            return (limit.max() == 1 ? "you can run 1 session" : "you can run " + limit.max() + " sessions") + ofApp
                     + " at a time and already have " + used
                     + "; stop a session, or ask an administrator to raise your quota";
         }

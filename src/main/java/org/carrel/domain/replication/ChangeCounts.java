@@ -3,13 +3,13 @@ package org.carrel.domain.replication;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Counts the changes to each part of a record. A count grows with every change and with every merge that brings in a
-/// change, so it can stand in for the time stamps that earlier versions compare.
+/// Counts the changes to each part of a replicated record. Earlier Carrel versions compare timestamps to find the newer
+/// copy. A count can serve as such a timestamp, because it grows with every local or merged change.
 /// @param parts for each part, the number of changes that each writer has made
 public record ChangeCounts(Map<String, Map<String, Long>> parts) {
     public static final ChangeCounts NONE = new ChangeCounts(Map.of());
 
-    /// The placeholder writer under which [#atLeast] stores its adjustment.
+    /// A placeholder writer name. [#atLeast] attributes its increments to this writer.
     private static final String OFFSET = "";
 
     public ChangeCounts {
@@ -20,7 +20,8 @@ public record ChangeCounts(Map<String, Map<String, Long>> parts) {
         return writersOf(part).values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /// Returns the highest revision of the part that this node has exchanged with an earlier Carrel version.
+    /// Returns the part's change count as a revision. This node has never exchanged a higher revision with a node
+    /// that runs an earlier Carrel version.
     public LegacyRevision revisionOf(String part) {
         return new LegacyRevision(of(part));
     }
@@ -29,7 +30,8 @@ public record ChangeCounts(Map<String, Map<String, Long>> parts) {
         return add(part, by, 1);
     }
 
-    /// Raises a count to at least the given number. Concurrent raises on several nodes are not added together.
+    /// Raises the part's change count to at least `count`. If several nodes do this concurrently, their increments
+    /// are not added together.
     public ChangeCounts atLeast(String part, long count) {
         return count > of(part) ? add(part, OFFSET, count - of(part)) : this;
     }

@@ -1,11 +1,11 @@
 package org.carrel.domain.replication;
 
-/// A value that several nodes may set. A change wins over every change that its writer had seen. Of two concurrent
-/// changes, all nodes choose the same one.
+/// A value that several nodes may set. A node's change replaces every value that the node has already seen. If two
+/// changes are concurrent, all nodes choose the same winner.
 ///
-/// Do not use this class for a right, because a concurrent change could undo its removal. Use [Right].
-/// @param revision a logical counter: one more than the revision that the writer replaced
-/// @param writer   breaks ties; two different values must never have the same revision and the same writer
+/// Use [Right] for permissions. With this class, a concurrent change could undo a revocation.
+/// @param revision a logical counter, which is one higher than the revision of the replaced value
+/// @param writer breaks ties. Two different values must never have the same revision and the same writer
 public record Latest<T>(long revision, String writer, T value) {
     /// A value that any change replaces. All nodes must pass the same value for the same field.
     public static <T> Latest<T> initial(T value) {

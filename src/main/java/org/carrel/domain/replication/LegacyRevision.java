@@ -4,15 +4,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// The revision under which nodes of earlier versions hold a part of a record.
+/// The revision number of one part of a record, as stored on nodes that run an earlier Carrel version.
 ///
-/// Such a node imports its copy when it is upgraded, which can be long after this node has changed the part. A change
-/// that is made through this class wins over every copy up to this revision.
+/// When such a node is upgraded, it imports its old copy of the record. That copy may be long out of date. Changes made
+/// through this class therefore win over every imported copy up to this revision.
 public record LegacyRevision(long value) {
-    /// All nodes of earlier versions count as this one writer.
+    /// The writer name for all changes from nodes that run an earlier Carrel version.
     public static final String WRITER = "legacy";
-    /// The scale factor between revisions and revocation counters. A counter is the scaled revision, plus 1 if the
-    /// right is revoked, or plus 2 if the current Carrel version lifted the revocation.
+    /// The factor that converts a legacy revision to a revocation counter of a `Right`. For revision `r`, the
+    /// counter is:
+    /// * `4r` if the right is in force
+    /// * `4r + 1` if the right is revoked
+    /// * `4r + 2` if the current Carrel version lifted that revocation
     public static final int COUNTERS_PER_REVISION = 4;
 
     /// Returns the right that corresponds to a legacy record with this revision.

@@ -3,11 +3,11 @@ package org.carrel.domain.replication;
 import java.util.HashMap;
 import java.util.Map;
 
-/// A right that any node may grant or revoke. A grant lifts only the revocations that its writer has seen, so a
-/// revocation wins over every concurrent grant.
-/// @param given whether the right was ever granted
-/// @param revocations a counter for each writer that has revoked the right. An odd value means that the writer's last
-///     revocation is in force. An even value means that it was lifted
+/// A permission that any node may grant or revoke. When a node grants it, the node lifts only the revocations that it
+/// has already received. A concurrent revocation therefore stays in force.
+/// @param given whether the permission was ever granted
+/// @param revocations a counter for each writer that has revoked the permission. An odd value means that the writer's
+///     last revocation is in force. An even value means that the revocation was lifted
 public record Right(boolean given, Map<String, Long> revocations) {
     public static final Right NEVER_GIVEN = new Right(false, Map.of());
     public static final Right GIVEN = new Right(true, Map.of());

@@ -5,11 +5,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// A set of rights, such as the groups of a user. Each member is merged separately, and removing a member wins over
-/// adding it concurrently.
-/// @param members includes the removed ones, so that a node that missed a removal cannot undo it
-/// @param others  the revocations that apply to every member that is not listed. They let a complete list, such as
-///                one from an earlier version, revoke members that this node has never seen.
+/// A replicated set of rights, such as a user's group memberships. Each right is merged separately. If one node revokes
+/// a right while another grants it, the revocation wins.
+/// @param members the rights by name. Revoked rights stay in the map, so that a node with outdated data cannot restore
+///     them
+/// @param others the revocations for all names that are not in `members`. For example, an earlier Carrel version sends
+///     a complete list of rights. That list must also revoke rights that this node has never seen
 public record Rights(Map<String, Right> members, Right others) {
     public static final Rights NONE = new Rights(Map.of(), Right.NEVER_GIVEN);
 
@@ -29,7 +30,8 @@ public record Rights(Map<String, Right> members, Right others) {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Adds and removes members until exactly the wanted ones are in force. The other members are left untouched.
+    /// Returns a copy in which exactly the `wanted` rights are in force. Rights that already have the correct state
+    /// are not modified.
     public Rights set(Set<String> wanted, String by) {
         Map<String, Right> next = new HashMap<>(members);
         wanted.forEach(member -> next.putIfAbsent(member, others));

@@ -6,22 +6,21 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.session.SessionId;
 
-/// Maps host names and paths to their destinations. This record is the only definition of Carrel's URL layout, and it
-/// has no side effects.
+/// Maps host names and paths to their destinations. This record is the only definition of Carrel's URL layout.
+/// * A session with its own host name gets all paths on `<id>.<contentDomain>` except `/.carrel/`.
+/// * A service with its own host name gets all paths on that host except `/.carrel/`.
 ///
-/// - Session origin: `<id>.<content domain>`. All paths except `/.carrel/` belong to the session.
-/// - Service: all paths except `/.carrel/` on the service's own host or, if it has none, `/service/<app>/` on the
-///   portal's host.
-/// - Front: `/rserve/<app>` on the portal's host, for WebSockets only.
-/// - Pool machine, for legacy clients: `/<machine>_<user>/` on the portal's host; see `MachinePath`.
-/// - Path mode: `/s/<id>/` on the portal's host. This is the only mode if the host is an IP address or no content
-///   domain is set.
-/// @param hosts the portal's host names in lower case, including this machine's IP addresses
-/// @param contentDomain the wildcard domain for session origins without the asterisk, such as `localhost`, or empty for
-///     path mode only
+/// The portal's host serves these paths:
+/// * `/s/<id>/` for a session in path mode. Path mode applies if the host is an IP address or `contentDomain` is empty.
+/// * `/service/<app>/` for a service without its own host name.
+/// * `/rserve/<app>` for WebSocket connections to a TCP front.
+/// * `/<machine>_<user>/` for legacy clients of a pool machine; see `MachinePath`.
+///
+/// @param hosts the portal's host names in lower case, including this node's IP addresses
+/// @param contentDomain the parent domain of the sessions' host names, such as `localhost`
 /// @param services the services' host names. The host names of the portal and of sessions take precedence
 public record Addresses(Set<String> hosts, Optional<String> contentDomain, ServiceAddresses services) {
-    /// The path prefix of Carrel's own resources on a session origin.
+    /// The path prefix that Carrel reserves for itself on a session's host name.
     public static final String RESERVED_PREFIX = "/.carrel";
 
     public static final String SESSION_PREFIX = "/s/";
@@ -49,8 +48,8 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
                 || services.serviceAt(host).isPresent();
     }
 
-    /// Resolves a request URL to its destination. If sessions have their own origins, the portal's host never
-    /// serves session content, and `/s/<id>/` only redirects. The same applies to a service with its own host.
+    /// Resolves a request URL to its destination. If a session or service has its own host name, its path on the
+    /// portal's host only redirects there.
     /// @param host the host name in lower case, without a port
     /// @param authority the host and port that the browser uses
     /// @param path the path as sent. The parser has already rejected `..` and control characters
@@ -113,7 +112,8 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
                 id, SERVICE_PREFIX + app, false, !services.trusted().contains(id));
     }
 
-    /// Returns the session whose origin has this host name, if any.
+    /// Extracts the session ID from a host name of the form `<id>.<contentDomain>`. Returns empty for any other
+    /// host name.
     public Optional<SessionId> originOf(String host) {
         return contentDomain
                 .filter(domain -> host.length() == SessionId.LENGTH + 1 + domain.length()
@@ -131,19 +131,19 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         return originFor(id, scheme, authority) + keptPath;
     }
 
-    /// Returns the scheme, host and port of a session's origin. Call this method only if `hasOwnOrigins` returns
+    /// Returns a session's web origin (scheme, host and port). Call this method only if `hasOwnOrigins` returns
     /// true.
     public String originFor(SessionId id, String scheme, String authority) {
         return scheme + "://" + id + "." + contentDomain.orElseThrow() + portIn(authority);
     }
 
-    /// Returns whether sessions get their own origins. A portal that is accessed by IP address uses path mode,
-    /// because `<id>.localhost` would resolve to another machine.
+    /// Returns whether each session gets its own host name. Returns false if the browser reaches the portal by IP
+    /// address. In that case, `<id>.localhost` would lead to the browser's machine and not to the server.
     public boolean hasOwnOrigins(String portalHost) {
         return contentDomain.isPresent() && !isIpAddress(portalHost);
     }
 
-    /// Whether only Carrel's own scripts run on the portal's origin (ADR 12).
+    /// Returns whether only Carrel's own scripts run on the portal's web origin (ADR 12).
     public boolean isPortalIsolated(String authority) {
         return hasOwnOrigins(hostIn(authority)) && services.hosts().keySet().containsAll(services.trusted());
     }

@@ -9,7 +9,8 @@ public sealed interface Destination {
     record Portal() implements Destination {}
 
     /// The content that a session serves.
-    /// @param prefix Carrel's path prefix, which is empty on a session origin and `/s/<id>` otherwise
+    /// @param prefix the path prefix that Carrel adds: `/s/<id>`, or empty if the session is served at the root of
+    ///     its own host name
     /// @param ownOrigin whether the host name belongs only to this session
     record InSession(SessionId id, String prefix, boolean ownOrigin) implements Destination {
         public Origin origin() {
@@ -23,9 +24,9 @@ public sealed interface Destination {
     }
 
     /// Any replica of a service, on any node.
-    /// @param prefix Carrel's path prefix, which is empty on the service's own host and `/service/<app>` otherwise
+    /// @param prefix the path prefix that Carrel adds: `/service/<app>`, or empty on the service's own host
     /// @param ownOrigin whether the host name belongs only to this service
-    /// @param sandboxed whether the service's pages must be isolated from the origin that serves them
+    /// @param sandboxed whether the service's pages must be isolated from the portal's web origin
     record OfService(AppId app, String prefix, boolean ownOrigin, boolean sandboxed) implements Destination {
         public Origin origin() {
             return ownOrigin ? new Origin.OfService(app) : Origin.PORTAL;
@@ -36,12 +37,13 @@ public sealed interface Destination {
     /// @param name the ID or the kind of the app
     record AtFront(String name) implements Destination {}
 
-    /// Carrel's own resources on a service's host, which are the sign-in handover and the assets of Carrel's pages.
+    /// A resource that Carrel itself serves on a service's host: either the sign-in endpoint or an asset of
+    /// Carrel's pages.
     /// @param path the path after `/.carrel`, starting with `/`
     record ServiceResource(AppId app, String path) implements Destination {}
 
-    /// Carrel's own resources for a session, such as the toolbar, the sign-in handover and the session's status.
-    /// These requests never reach the workload.
+    /// A resource that Carrel itself serves for a session, such as the toolbar, the sign-in endpoint or the
+    /// session's status. These requests never reach the app.
     /// @param path the path after `/.carrel`, starting with `/`
     record SessionResource(SessionId id, String prefix, boolean ownOrigin, String path) implements Destination {
         public Origin origin() {

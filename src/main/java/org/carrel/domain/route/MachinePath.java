@@ -9,10 +9,12 @@ import java.util.regex.Pattern;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 
-/// The path at which clients of the legacy pool service reach a user's machine: `/<machine>_<user>/…` on the portal's
-/// host. Gateways treat the machine as a session. The session ID is derived from the machine and the user, so every
-/// gateway can compute it. The ID is not secret, because ownership is checked on every access.
-/// @param machine the provider's machine ID, such as `i-0abc`, which never contains `_`
+/// The path `/<machine>_<user>/…` on the portal's host. Clients of the legacy pool service use it to reach a user's
+/// cloud instance.
+///
+/// Gateways treat the instance as a session, and each gateway derives the same session ID from the path. The ID need
+/// not be secret, because ownership is checked on every access.
+/// @param machine the cloud provider's instance ID, such as `i-0abc`, which never contains `_`
 /// @param user the user name as legacy clients write it; see `UserId.fromExternalName`
 public record MachinePath(String machine, String user) {
     /// The pattern excludes ShinyProxy paths such as `/app_direct/`. No provider uses `app` as a machine ID.

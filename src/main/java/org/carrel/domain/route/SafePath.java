@@ -1,14 +1,18 @@
 package org.carrel.domain.route;
 
-/// Validates that a redirect target (`next=`) is a path on the same origin.
+/// Checks that a redirect target (`next=`) is a path on the same web origin.
 public final class SafePath {
     public static final int MAX_LENGTH = 2000;
 
     private SafePath() {}
 
-    /// Returns `next` if it is safe, and `/` otherwise. A safe path has at most 2,000 visible ASCII characters,
-    /// starts with exactly one slash, and has no backslash before its query. Browsers treat a backslash as a slash
-    /// and drop tabs and line breaks, so these characters could form `//` and lead to another host.
+    /// Returns `next` if it is safe, and `/` otherwise. A safe path:
+    /// * consists of at most 2,000 visible ASCII characters
+    /// * starts with exactly one slash
+    /// * has no backslash before its query
+    ///
+    /// Browsers treat a backslash as a slash, and drop tabs and line breaks. Those characters could thus turn a
+    /// path into `//other-host`.
     public static String orRoot(String next) {
         return isSafe(next) ? next : "/";
     }

@@ -11,10 +11,10 @@ import java.util.Set;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 
-/// The services' own host names, and the services that may share the portal's origin.
+/// Records which services have their own host names, and which may share the portal's web origin.
 /// @param owners maps each host name, in lower case and without a port, to its service
-/// @param hosts the host names of each service that has any. The first name is the target of redirects
-/// @param trusted the services whose pages on the portal's host may act as the portal's pages
+/// @param hosts maps a service to its host names. Redirects use the first name
+/// @param trusted the services whose pages may act as portal pages when served on the portal's host
 public record ServiceAddresses(Map<String, AppId> owners, Map<AppId, List<String>> hosts, Set<AppId> trusted) {
     public static final ServiceAddresses NONE = new ServiceAddresses(Map.of(), Map.of(), Set.of());
 

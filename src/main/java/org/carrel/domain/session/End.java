@@ -22,8 +22,8 @@ public sealed interface End {
         public static final Stopped ACCOUNT_REMOVED =
                 withReason("an administrator", "the account was removed or renamed");
 
-        /// Creates a stop with a reason. The actor and the reason are combined into one string, so that nodes
-        /// of every version can store and display them.
+        /// Records who stopped a session and why. Both values go into one string, so that every Carrel version
+        /// can store and display them.
         public static Stopped withReason(String who, String reason) {
             return new Stopped(who + REASON_SEPARATOR + reason);
         }
@@ -60,8 +60,8 @@ public sealed interface End {
             return status == 0 ? "the process exited normally" : how(status);
         }
 
-        /// Describes an exit status. Carrel reports its own stops separately, so a SIGKILL usually comes from
-        /// the kernel.
+        /// Describes the exit status of a process that Carrel did not stop. A SIGKILL then usually comes from
+        /// the kernel, so the message points to the memory limit.
         public static String how(int status) {
             return status == KILLED
                     ? "the process was killed (exit status 137), probably because it exceeded its memory limit"

@@ -22,7 +22,7 @@ public record EndParts(String kind, String text, int status, List<String> lastLi
         };
     }
 
-    /// Converts this form to an `End`. An unknown kind comes from a newer version and is treated as `lost`.
+    /// Converts this record to an `End`. A `kind` that only a newer Carrel version knows is treated as `lost`.
     public End end() {
         return switch (kind) {
             case "stopped" -> new End.Stopped(text);

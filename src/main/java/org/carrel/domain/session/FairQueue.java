@@ -10,22 +10,25 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// A queue of requests for a scarce resource, ordered by when they started waiting on any node. A waiter must repeat
-/// its request periodically. A waiter that is overdue no longer blocks others, but keeps its position for a while.
+/// An immutable queue of requests for a scarce resource. The request that has waited longest comes first, even if it
+/// began waiting on another node.
 ///
-/// The queue is immutable. It is lost on restart and is rebuilt from the repeated requests, which include their waiting
-/// times.
+/// Each request must be renewed periodically. If a renewal is overdue, later requests can overtake that request, but
+/// its position is kept for a while.
+///
+/// The queue is lost when the node restarts. Each renewal includes the waiting time, so the renewals rebuild the queue.
 /// @param maxSize the maximum length. Further requests are not recorded and must be repeated
-/// @param gracePeriod how long a repeat may be overdue before the waiter stops blocking others
-/// @param waiters the waiters, oldest first, with one entry per request
+/// @param gracePeriod how late a renewal may be before later requests can overtake
+/// @param waiters the queued requests, oldest first
 /// @param <W> the type of the requested resource
 public record FairQueue<W>(int maxSize, Duration gracePeriod, List<Waiter<W>> waiters) {
     /// How long a waiter keeps its position without repeating its request.
     private static final Duration RETENTION = Duration.ofSeconds(60);
     private static final Duration MAX_RETRY_INTERVAL = Duration.ofSeconds(10);
 
+    /// A queued request.
     /// @param since when the request started waiting, by this node's clock
-    /// @param freshUntil when the request stops blocking others unless it is repeated
+    /// @param freshUntil the renewal deadline. After this time, later requests can overtake this request
     public record Waiter<W>(IdempotencyKey request, W wants, Instant since, Instant freshUntil, Instant keptUntil) {
         static final Comparator<Waiter<?>> OLDEST_FIRST = Comparator.<Waiter<?>, Instant>comparing(Waiter::since)
                 .thenComparing(waiter -> waiter.request().id())
@@ -75,7 +78,7 @@ public record FairQueue<W>(int maxSize, Duration gracePeriod, List<Waiter<W>> wa
         return without(waiter -> waiter.request().equals(request));
     }
 
-    /// Removes all requests for a key that now has its session.
+    /// Removes all requests with this session key. Call this method once the session exists.
     public FairQueue<W> without(SessionKey key) {
         return without(waiter -> waiter.request().key().equals(key));
     }
@@ -85,8 +88,8 @@ public record FairQueue<W>(int maxSize, Duration gracePeriod, List<Waiter<W>> wa
         return next.removeIf(shouldRemove) ? new FairQueue<>(maxSize, gracePeriod, next) : this;
     }
 
-    /// Returns the active waiters that are ahead of the request. Each session key appears only once, because
-    /// duplicate requests need only one session.
+    /// Returns the waiters that are ahead of the request, except those with an overdue renewal. Each session key
+    /// appears only once, because requests with the same key need only one session.
     /// @param waited how long the request's user has waited so far
     public List<Waiter<W>> waitersAhead(IdempotencyKey request, Duration waited, Instant now) {
         Instant since = since(request, waited, now);
@@ -100,7 +103,8 @@ public record FairQueue<W>(int maxSize, Duration gracePeriod, List<Waiter<W>> wa
         return before;
     }
 
-    /// Returns when the request started waiting, which is the earlier of the recorded time and the reported time.
+    /// Returns when the request started waiting. This is `now - waited`, unless the queue has already recorded an
+    /// earlier time.
     private Instant since(IdempotencyKey request, Duration waited, Instant now) {
         Instant reported = now.minus(waited);
         for (Waiter<W> known : waiters)

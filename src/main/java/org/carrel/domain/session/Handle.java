@@ -2,7 +2,8 @@ package org.carrel.domain.session;
 
 import java.util.Map;
 
-/// The data with which a launcher finds its workload again after a restart. The handle is opaque to all other code.
+/// The data that a launcher needs to find a session's process or container again after Carrel restarts. The handle is
+/// opaque to all other code.
 /// @param launcher the name of the launcher that created the handle
 /// @param version the format version of the fields
 /// @param fields at most 16 short strings

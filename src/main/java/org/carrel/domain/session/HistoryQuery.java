@@ -45,7 +45,7 @@ public record HistoryQuery(
         return new HistoryQuery(Optional.empty(), Optional.empty(), Optional.of(session), Instant.EPOCH, LATEST, 1);
     }
 
-    /// Returns this query for a page of maximum size, limited to sessions that ended before the given time.
+    /// Returns a copy that requests up to `MAX_LIMIT` sessions that ended before `end`.
     public HistoryQuery pageBefore(Instant end) {
         return new HistoryQuery(owner, app, session, from, end, startedBefore, MAX_LIMIT);
     }

@@ -5,8 +5,8 @@ import java.util.Set;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 
-/// The users who may read the log of a published app's session. The log can contain the app's secrets, so only
-/// administrators and the app's owners may read it, not the session's user.
+/// The users who may read the session logs of a published app: administrators and the app's owners. Starting a session
+/// does not give access to its log, because the log can contain the app's secrets.
 /// @param owners the app's owners, or an empty set if the app was deleted or is unknown
 public record LogReaders(Set<UserId> owners) {
     public LogReaders {

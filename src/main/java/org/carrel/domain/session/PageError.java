@@ -5,12 +5,12 @@ import static org.carrel.domain.Require.require;
 import java.time.Instant;
 import java.util.Comparator;
 
-/// The errors that ended pages of a session while its process kept running. The component names are a storage format.
+/// Summarizes the app errors that ended a browser page while the session's process kept running. The component names
+/// are stored on disk and must not change.
 /// @param first when the first error was detected
 /// @param last when the latest error was detected
-/// @param message the message of the latest error. It comes from the session's log, so only users who may read the log
-///     may see it
-/// @param mark identifies the latest error's log line, so that reading the log again does not report it twice
+/// @param message the message of the latest error, from the session's log. Show it only to users who may read that log
+/// @param mark identifies the latest error's log line, so that the same error is not reported twice
 public record PageError(Instant first, Instant last, String message, int mark) {
     public static final int MAX_MESSAGE_LENGTH = 300;
     private static final Comparator<PageError> BY_TIME =

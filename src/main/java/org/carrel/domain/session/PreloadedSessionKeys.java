@@ -5,17 +5,20 @@ import static org.carrel.domain.Require.require;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner.Role;
 
-/// Builds the session keys of warm sessions and of the parents from which sessions are forked. The app owns these
-/// sessions, and each name contains a digest of what was loaded. The key alone therefore shows whether a session is
-/// still current, even after a restart.
+/// Builds the session keys for warm sessions and for the parent processes of forked sessions. The owner in such a key
+/// is the app.
+///
+/// The session name contains a digest of the app version that the session loaded. The key alone therefore shows whether
+/// the session is outdated, even after Carrel restarts.
 public final class PreloadedSessionKeys {
     private static final String SEPARATOR = ".";
-    /// The highest number in a name, which equals the maximum number of seats in a shared session.
+    /// The highest numeric suffix in a session name. Shared sessions use their seat count as the suffix, so this
+    /// equals the maximum seat count.
     private static final int MAX_NUMBER = 1000;
 
     private PreloadedSessionKeys() {}
 
-    /// @param loaded a digest of 1 to 32 hex digits that depends on the loaded content and on the node
+    /// @param loaded a digest of the app version and the node, as 1 to 32 hex digits
     /// @param number distinguishes sessions with the same digest
     public static SessionKey of(Role role, AppId app, String loaded, int number) {
         return new SessionKey(role.of(app.value()), app, name(loaded, number));

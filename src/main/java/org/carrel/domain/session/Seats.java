@@ -7,10 +7,13 @@ import java.util.Optional;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner.Role;
 
-/// Builds the keys and handles with which several users share one workload (docs/adr/0040). The workload belongs to a
-/// *shared session*, which the app owns. Its name encodes the loaded content and the number of seats. Each user has a
-/// separate session, called a *seat*. A seat has the shared session's endpoint, and its handle contains the shared
-/// session's ID.
+/// Builds the session keys and handles that let several users share one process (docs/adr/0040).
+///
+/// The process belongs to a *shared session*, which the app owns. The shared session's name encodes the app version and
+/// the number of seats.
+///
+/// Each user has a separate session, called a *seat*. A seat uses the shared session's endpoint. The seat's handle
+/// contains the shared session's ID.
 public final class Seats {
     /// The launcher name in a seat's handle.
     public static final String LAUNCHER = "seat";
@@ -20,7 +23,7 @@ public final class Seats {
     private Seats() {}
 
     /// Returns the key of a shared session.
-    /// @param loaded the digest of the loaded content; see `PreloadedSessionKeys`
+    /// @param loaded the digest of the app version that the session runs; see `PreloadedSessionKeys`
     /// @param seats the number of seats, 2 to 1000
     /// @param number distinguishes otherwise identical sessions, 0 to 999
     public static SessionKey sharedKey(AppId app, String loaded, int seats, int number) {
@@ -31,7 +34,8 @@ public final class Seats {
                 Role.SHARED.of(app.value()), app, PreloadedSessionKeys.name(loaded, seats) + "." + number);
     }
 
-    /// Returns whether the key belongs to a shared session with the given loaded content and number of seats.
+    /// Returns whether the key belongs to a shared session with the given app version and number of seats.
+    /// @param loaded the digest of the app version
     public static boolean matches(SessionKey key, String loaded, int seats) {
         return key.owner().is(Role.SHARED) && key.name().startsWith(PreloadedSessionKeys.name(loaded, seats) + ".");
     }

@@ -4,9 +4,10 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner.Role;
 
-/// Builds the session keys of service replicas. A key contains the node name and a replica number, so it is unique in
-/// the cluster. Each service has its own owner, which is not a user, so services never share the resources that a
-/// launcher assigns per owner.
+/// Builds the session keys of service replicas. The node name and a replica number make each key unique in the cluster.
+///
+/// Launchers assign some resources per owner. Each service therefore gets a separate owner, which is not a user, and
+/// shares those resources with no other service.
 public final class ServiceKeys {
     private static final int MAX_NAME_LENGTH = 40;
 

@@ -21,10 +21,11 @@ import org.carrel.domain.user.Owner;
 /// @param sharing the users who may use the session besides its owner
 /// @param chosen the options with which the session was started
 /// @param gpus the names of the GPUs that were assigned when the session started
-/// @param account the owner's account; empty if the owner is not a user, or an earlier version started the session
-/// @param publishedApp the GUID, if the app is a published app. Unlike the app's address, the GUID can never pass to
-///     another app
-/// @param release the published app's release that the session runs; empty if an earlier version started the session
+/// @param account the owner's account. Empty if the owner is not a user, or if an earlier Carrel version started the
+///     session
+/// @param publishedApp the GUID of the app, if a user published it. Another app can take over the app's address, but
+///     never its GUID
+/// @param release the release of the published app. Empty if an earlier Carrel version started the session
 public record Session(
         SessionId id,
         SessionKey key,

@@ -4,8 +4,8 @@ import static org.carrel.domain.Require.require;
 
 import java.util.Optional;
 
-/// The identity with which a session's user is signed on to a server that requires credentials. The identity is fixed
-/// when the session starts, and later changes to the app do not affect it.
+/// The identity that Carrel uses to sign a user in to a session's server, if that server requires credentials. The
+/// identity is fixed when the session starts. Later changes to the app do not affect it.
 /// @param account the system account
 /// @param key the path of the key file from which the credential is created, or empty to use the session's own secret
 public record SignOn(String account, Optional<String> key) {

@@ -7,12 +7,12 @@ import java.util.HashSet;
 import java.util.Set;
 import org.carrel.domain.user.UserId;
 
-/// A link with which users join a session. The link's secret is not stored.
+/// A link that lets users join a session. The link's secret is not stored.
 /// @param digest the SHA-256 hash of the secret, in hex
-/// @param until when the link expires, along with the access of the users who joined through it
+/// @param until when the link expires. Users who joined through the link lose access at the same time
 /// @param places the maximum number of users who may use the link
-/// @param taken the users who have used the link. A user whom the owner removed stays in this set and therefore cannot
-///     rejoin
+/// @param taken the users who have used the link and cannot use it again. If the session's owner removes a user, that
+///     user stays in this set
 public record ShareLink(String digest, ShareRole role, Instant until, int places, Set<UserId> taken) {
     public static final int MAX_USERS = 20;
     private static final int ID_LENGTH = 12;

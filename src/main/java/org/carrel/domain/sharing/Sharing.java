@@ -23,7 +23,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     public static final int MAX_REQUESTS = 4;
     /// The maximum lifetime of a link, and therefore of a participant's access.
     public static final Duration MAX_DURATION = Duration.ofDays(1);
-    /// The default lifetime of a link, which is also the duration of an administrator's access.
+    /// The default lifetime of a sharing link. An administrator who joins a session also gets access for this long.
     public static final Duration DEFAULT_DURATION = Duration.ofHours(1);
 
     public Sharing {
@@ -159,8 +159,9 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         return new Sharing(links, filter(participants, it -> !it.user().equals(user)), requests);
     }
 
-    /// Removes a participant who leaves voluntarily. The participant may rejoin with the link that they last used.
-    /// Links that they used earlier stay invalid for them, because the owner removed them or changed their role.
+    /// Removes a participant who leaves voluntarily. The participant may rejoin, but only through the link that
+    /// they used last. Access through any earlier link ended when the owner removed the participant or changed
+    /// their role.
     private Sharing leftBy(UserId user) {
         Optional<String> used = participant(user).flatMap(Participant::link);
         return withLinks(map(links, link -> used.equals(Optional.of(link.id())) ? link.without(user) : link))

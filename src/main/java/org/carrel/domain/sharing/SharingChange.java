@@ -7,7 +7,7 @@ import org.carrel.domain.user.UserId;
 public sealed interface SharingChange {
     /// The owner creates a sharing link.
     /// @param digest the digest of the link's secret, as in `ShareLink`
-    /// @param life the time until the link expires, which also ends the access of the users who joined through it
+    /// @param life the time until the link expires. Users who joined through the link lose access at the same time
     /// @param places how many users may join through the link
     record Offer(String digest, ShareRole role, Duration life, int places) implements SharingChange {}
 

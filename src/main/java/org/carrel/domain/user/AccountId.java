@@ -14,7 +14,8 @@ public record AccountId(String value) implements Comparable<AccountId> {
         Require.matching(SHAPE, value, "an account ID");
     }
 
-    /// The ID that every node derives for a user of a users file, or for a user that an earlier version created.
+    /// Returns an ID such as `ada~0`, which every node can compute by itself. Such IDs identify users from a users
+    /// file and users from earlier Carrel versions.
     /// @param generation how many accounts had this name before
     public static AccountId derived(UserId name, int generation) {
         return new AccountId(name + "~" + generation);
@@ -25,7 +26,8 @@ public record AccountId(String value) implements Comparable<AccountId> {
         return new UserId(value.substring(0, value.indexOf('~')));
     }
 
-    /// @return empty unless this ID was made by [#derived]
+    /// Returns the generation of an ID that [#derived] created, such as 0 for `ada~0`. Returns empty for any other
+    /// ID.
     public Optional<Integer> derivedGeneration() {
         Matcher parts = SHAPE.matcher(value);
         return parts.matches() ? Optional.ofNullable(parts.group(2)).map(Integer::valueOf) : Optional.empty();

@@ -8,12 +8,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Maps an identity provider's groups to Carrel groups. Unmapped groups are ignored. Otherwise, anyone who can create a
-/// group called `admin` in the directory could become a Carrel administrator.
-/// @param providerGroups for each Carrel group, the provider groups whose members belong to it
+/// group called `admin` at the provider could become a Carrel administrator.
+/// @param providerGroups maps each Carrel group to the provider groups that grant membership in it
 public record GroupMapping(Map<String, Set<String>> providerGroups) {
     public static final GroupMapping NONE = new GroupMapping(Map.of());
 
-    /// Converts the provider's group names to lower case, because directories are case-insensitive.
+    /// Converts the provider's group names to lower case, because directory services ignore case.
     public GroupMapping {
         Map<String, Set<String>> lower = new HashMap<>();
         providerGroups.forEach((local, names) ->

@@ -11,12 +11,13 @@ import java.util.stream.Stream;
 
 /// Records all accounts that were created under one user name, and which of them has the name now.
 ///
-/// Normally, each account is removed before the next is created. During a network partition, both sides can create an
-/// account. The account that was created first then keeps the name, even after its removal, and the others get a
-/// suffix.
-/// @param accounts the accounts in the user registry, including removed ones; the account with the best claim to the
+/// Normally, each account is removed before the next is created. During a network partition, however, both sides can
+/// create an account. The older account then keeps the name, and the other account's name gets a suffix. The suffix
+/// stays even if the older account is removed.
+/// @param accounts the accounts in the user registry, including removed ones. The account with the best claim to the
 ///     name is first
-/// @param fileGeneration the last generation in which the name was seen in a users file, or -1
+/// @param fileGeneration the generation of the latest account that had this name in a users file, or -1. Generations
+///     number a name's accounts from 0
 public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGeneration) {
     private static final int SUFFIX_LENGTH = 6;
     private static final int MAX_NAME_LENGTH = 64;
@@ -43,25 +44,27 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
         return new NameHistory(name, accounts, Math.max(fileGeneration, generation));
     }
 
-    /// The registered account that has the name, or that had it last and was removed.
+    /// Returns the account in the user registry that had this user name most recently. The account may have been
+    /// removed.
     public Optional<RegisteredUser> holder() {
         return accounts.stream().findFirst();
     }
 
-    /// Whether the name belongs to a user of a users file who is not in the registry.
+    /// Returns whether the name's current user is listed in a users file and not in the user registry.
     public boolean belongsToUsersFile() {
         return fileGeneration > lastRegisteredGeneration()
                 && holder().map(RegisteredUser::isRemoved).orElse(true);
     }
 
-    /// Returns the ID of the account that has the name or had it last. For an unused name, returns an ID that will
-    /// refer to the first account.
+    /// Returns the ID of the account that had this user name most recently. If the name was never used, the
+    /// returned ID will refer to the first account that gets the name.
     public AccountId currentId() {
         if (belongsToUsersFile()) return AccountId.derived(name, fileGeneration);
         return holder().map(RegisteredUser::id).orElseGet(() -> AccountId.derived(name, 0));
     }
 
-    /// The account that had the name at that time, to the second.
+    /// Returns the ID of the account that had this user name at the given time. Times are compared in whole
+    /// seconds.
     public AccountId idAt(Instant time) {
         if (belongsToUsersFile()) return currentId();
         return holder().filter(it -> it.generation() > 0
@@ -70,7 +73,8 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
                 .orElseGet(this::currentId);
     }
 
-    /// The IDs of all accounts, including those of users files, newest first.
+    /// Returns the IDs of all accounts that had this user name, newest first. Accounts from users files are
+    /// included.
     public Stream<AccountId> allIds() {
         return IntStream.iterate(nextGeneration() - 1, generation -> generation >= 0, generation -> generation - 1)
                 .boxed()
@@ -83,7 +87,8 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
                 });
     }
 
-    /// Returns the generation for a new account, which inherits nothing from earlier accounts with this name.
+    /// Returns the generation number for the next account with this user name. That account inherits nothing from
+    /// earlier accounts.
     public int nextGeneration() {
         return Math.max(fileGeneration, lastRegisteredGeneration()) + 1;
     }
@@ -93,8 +98,10 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
         return belongsToUsersFile() ? fileGeneration : nextGeneration();
     }
 
-    /// Finds the registered account with this ID. A derived ID without its own record resolves to the first account
-    /// of its generation, because such an ID was issued before this node knew which account would get the name.
+    /// Finds the account with this ID in the user registry.
+    ///
+    /// A node can issue a derived ID, such as `ada~0`, before it knows which account will get the name. If no
+    /// account has exactly that ID, the first account of the same generation is returned.
     public Optional<RegisteredUser> find(AccountId id) {
         return accounts.stream()
                 .filter(it -> it.id().equals(id))
@@ -114,15 +121,15 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
                         .isPresent());
     }
 
-    /// @param isUsed whether a name has a history of its own
-    /// @return empty if the account was removed or is unknown
+    /// Returns the account's current user name, or empty if the account was removed or is unknown.
+    /// @param isUsed tests whether any account was ever created under a given name
     public Optional<UserId> currentNameOf(AccountId id, Predicate<UserId> isUsed) {
         if (isRemoved(id)) return Optional.empty();
         return find(id).map(it -> nameOf(it, isUsed))
                 .or(() -> id.equals(currentId()) ? Optional.of(name) : Optional.empty());
     }
 
-    /// The accounts that lost the name to another account, under their new names.
+    /// Returns the accounts that lost this user name to another account. Each returned account has its new name.
     public List<RegisteredUser> renamed(Predicate<UserId> isUsed) {
         return accounts.stream()
                 .skip(1)
@@ -130,8 +137,11 @@ public record NameHistory(UserId name, List<RegisteredUser> accounts, int fileGe
                 .toList();
     }
 
-    /// Returns the account's current name. Suffixed names that are in use are skipped, because a node that was
-    /// unaware of the conflict may have given such a name to another user.
+    /// Returns the account's current user name. An account that lost a name conflict gets a suffix, as in
+    /// `ada-3f09c1`.
+    ///
+    /// A node that was unaware of the conflict may have given that suffixed name to another user. In that case, the
+    /// next free suffix is used.
     private UserId nameOf(RegisteredUser account, Predicate<UserId> isUsed) {
         if (account.id().equals(accounts.getFirst().id())) return name;
         int number = account.id().value().hashCode();

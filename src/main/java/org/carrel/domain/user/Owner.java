@@ -31,7 +31,8 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
     enum Role {
         /// Owns the replicas of a service.
         SERVICE("_service."),
-        /// Owns the parent processes of forked sessions, files fetched for the app, and unassigned instances.
+        /// Owns the parent processes of forked sessions, the app's downloaded files, and unassigned cloud
+        /// instances.
         ITSELF("_app."),
         /// Owns the persistent directory of an app with `storage`. This role owns no sessions.
         STORAGE("_data."),
@@ -84,7 +85,7 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
         return value().compareTo(other.value());
     }
 
-    /// Whether this owner's home is replicated and checked.
+    /// Returns whether Carrel replicates and checks this owner's home directory.
     default boolean hasPersistentHome() {
         return this instanceof UserId || is(Role.STORAGE);
     }

@@ -14,11 +14,11 @@ import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
 
-/// An account in the user registry: a user who signed in through an identity provider, or was added in Carrel.
+/// An account in the user registry. The user either signed in through an identity provider or was added in Carrel.
 ///
-/// This is a record of the replicated store, so its component names are a storage format. Every field is merged
-/// separately. Removing the user, disabling the user or revoking a group membership wins over any concurrent change.
-/// @param user the current name, which differs from the original name in the ID only after a name conflict
+/// Nodes replicate this record and merge each field separately. Removing the user, disabling the user or revoking a
+/// group membership wins over any concurrent change. The component names are stored on disk and must not change.
+/// @param user the current user name. After a name conflict, it can differ from the name in `id`
 /// @param generation how many earlier accounts had the same original name
 /// @param since when the user was added or first signed in
 /// @param subject the user's ID at an identity provider; empty if the user signs in with a password in Carrel
@@ -37,16 +37,17 @@ public record RegisteredUser(
 
     private static final int MAX_HASH_LENGTH = 256;
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_.@-]{1,64}");
-    /// The amount by which the revision of a new password or token exceeds `legacyRevision`. Nodes that run earlier
-    /// versions add a much smaller change count to `legacyRevision`. The margin ensures that the new value wins
-    /// over the copy that those nodes import when they are upgraded.
+    /// A new password or token gets a revision above `legacyRevision` plus this margin.
+    ///
+    /// When a node is upgraded from an earlier Carrel version, it imports its old copy of the value. That copy's
+    /// revision is only slightly above `legacyRevision`, so the new value wins.
     private static final long LEGACY_MARGIN = 10_000;
 
     private static final Latest<String> NO_TEXT = Latest.initial("");
 
     public RegisteredUser {
         require(generation >= 0, "a user's generation number cannot be negative");
-        // Only the fact of the removal is kept, so that no node that missed it can bring the user back.
+        // Keep only the fact that the user was removed. It stops a node with outdated data from restoring the user.
         if (administered.removed) provided = Provided.NOTHING;
     }
 
@@ -58,8 +59,8 @@ public record RegisteredUser(
     ///     `legacy.LegacyRights`
     public record Provided(
             Rights memberships, Right allowed, Latest<String> reason, Latest<String> sealedToken, long legacyRevision) {
-        /// The prefix of `reason` for a user who only has to sign in again. Earlier versions see an ordinary
-        /// suspension.
+        /// If `reason` starts with this prefix, the user can end the suspension by signing in again. Earlier
+        /// Carrel versions treat it as an ordinary suspension.
         public static final String SIGN_IN_REQUIRED = "the user must sign in again: ";
 
         public static final Provided NOTHING = new Provided(Rights.NONE, Right.GIVEN, NO_TEXT, NO_TEXT, 0);
@@ -71,7 +72,8 @@ public record RegisteredUser(
                     "the refresh token is longer than " + MAX_REFRESH_TOKEN_LENGTH + " characters");
         }
 
-        /// Returns a copy that records that the provider has confirmed the user with these groups.
+        /// Returns a copy for a user whom the identity provider has just confirmed. The copy has the given
+        /// groups and is not suspended.
         public Provided confirmed(Set<String> groups, Optional<String> refreshToken, String by) {
             Latest<String> token = sealedToken.setAbove(legacyRevision + LEGACY_MARGIN, refreshToken.orElse(""), by);
             return new Provided(
@@ -269,8 +271,8 @@ public record RegisteredUser(
         return new RegisteredUser(id, user, generation, since, subject, provided, administered, at);
     }
 
-    /// Checks the limit on the number of groups. Only individual changes are checked, because merging two changes
-    /// can exceed the limit.
+    /// Throws an exception if there are more than `MAX_GROUPS` groups. Merges skip this check, because two valid
+    /// changes can together exceed the limit.
     private static Set<String> requireWithinGroupLimit(Set<String> groups) {
         require(groups.size() <= MAX_GROUPS, "a user can be in at most " + MAX_GROUPS + " groups");
         return groups;

@@ -14,7 +14,7 @@ public enum Scope {
     METRICS,
     /// Allows listing nodes and setting this node's services through the legacy cluster API.
     NODES,
-    /// Allows acquiring and releasing instances for any user through the legacy pool API.
+    /// Allows acquiring and releasing cloud instances for any user through the legacy pool API.
     POOL,
     /// Allows publishing apps and changing the user's own apps. `Publishing` also checks the user's permission on
     /// each call.

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Maps Carrel users to operating system accounts.
-/// @param accounts the account for each user name, with at most `MAX_ENTRIES` entries. As a key, `WILDCARD` matches all
-///     unlisted users. As a value, it means the account with the same name as the user.
+/// @param accounts maps at most `MAX_ENTRIES` user names to account names. The key `*` matches all unlisted users. The
+///     value `*` means the account with the same name as the user
 public record SystemAccountMapping(Map<String, String> accounts) {
     public static final SystemAccountMapping NONE = new SystemAccountMapping(Map.of());
     public static final String WILDCARD = "*";

@@ -10,8 +10,8 @@ import java.util.Optional;
 public final class Transliteration {
     private static final int MAX_LENGTH = 64;
     private static final int ID_SUFFIX_LENGTH = 12;
-    /// The replacements for letters that have no unaccented form, or that have a conventional ASCII spelling in
-    /// their language.
+    /// The ASCII spellings of letters for which removing the accent is impossible or unconventional, such as `ß`
+    /// and `ä`.
     private static final Map<Character, String> REPLACEMENTS = Map.ofEntries(
             Map.entry('ä', "ae"),
             Map.entry('ö', "oe"),
@@ -29,8 +29,8 @@ public final class Transliteration {
 
     private Transliteration() {}
 
-    /// Derives a user name. If no part of `name` can be transliterated, the end of the user's ID at the provider is
-    /// used instead.
+    /// Derives a Carrel user name from the name at an identity provider. If `name` has no convertible characters,
+    /// the result is `user-` plus the end of the subject's ID.
     /// @return empty if the result is a reserved name
     public static Optional<UserId> userId(String name, Subject subject) {
         String latin = toAscii(name);

@@ -31,7 +31,8 @@ public record UserId(String value) implements Owner {
         return isTaken || !isWellFormed(own) ? Optional.empty() : Optional.of(new UserId(own));
     }
 
-    /// Parses a name that a person typed. A student number is accepted with or without the leading underscore.
+    /// Parses a user name that a person typed. For a student number, both `12345` and the stored form `_12345` are
+    /// accepted.
     public static Optional<UserId> ofTyped(String name) {
         return isWellFormed(name) ? Optional.of(new UserId(name)) : fromExternalName(name);
     }

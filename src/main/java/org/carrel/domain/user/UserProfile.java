@@ -6,8 +6,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A person's details from a class list. An unknown value is `""`. The component names are a storage format.
-/// @param name the real name, first name first
+/// A person's details from a class list. An unknown value is `""`. The component names are stored on disk and must not
+/// change.
+/// @param name the real name, such as `Ada Müller`
 /// @param number the student number
 public record UserProfile(String name, String email, String number) {
     public static final int MAX_LENGTH = 254;
@@ -29,12 +30,12 @@ public record UserProfile(String name, String email, String number) {
                 number.isEmpty() ? other.number : number);
     }
 
-    /// Whether both profiles have this value, and it is the same.
+    /// Returns whether the given field is set in both profiles and is equal, ignoring case.
     public boolean agreesOn(Function<UserProfile, String> value, UserProfile other) {
         return !value.apply(this).isEmpty() && value.apply(this).equalsIgnoreCase(value.apply(other));
     }
 
-    /// Whether both profiles have this value, and it is not the same.
+    /// Returns whether the given field is set in both profiles and differs, ignoring case.
     public boolean differsIn(Function<UserProfile, String> value, UserProfile other) {
         return !value.apply(this).isEmpty() && !value.apply(other).isEmpty() && !agreesOn(value, other);
     }

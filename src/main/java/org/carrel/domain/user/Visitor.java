@@ -3,8 +3,8 @@ package org.carrel.domain.user;
 import org.carrel.domain.Require;
 
 /// A person without an account, identified by a browser cookie.
-/// @param name the visitor's ID. The part before the first dot is derived from the client's IP address, so that any
-///     node can count the sessions per address, even after a restart.
+/// @param name the visitor's ID. The part before the first dot is derived from the client's IP address. Any node can
+///     thus count the sessions per address, even after Carrel restarts
 public record Visitor(String name) implements Owner {
     static final String PREFIX = "_visitor.";
 
@@ -12,8 +12,8 @@ public record Visitor(String name) implements Owner {
         Require.matching(UserId.SHAPE, PREFIX + name, "a visitor name");
     }
 
-    /// Returns an opaque ID for the visitor's IP address. The ID reveals nothing about the address without the
-    /// secret key.
+    /// Returns an opaque ID for the visitor's IP address. The ID is derived with a secret key, and reveals nothing
+    /// about the address without that key.
     public String network() {
         return name.split("\\.", 2)[0];
     }

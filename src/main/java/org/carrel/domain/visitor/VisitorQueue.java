@@ -14,21 +14,23 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Visitor;
 import org.carrel.domain.visitor.VisitorCount.Visit;
 
-/// Decides whether a visitor may start a session or must wait. Each gateway has its own first-come, first-served queue.
-/// A visitor who is blocked by the per-address limit does not hold up other visitors. This class is not thread-safe.
+/// Decides whether an anonymous visitor may start a session or must wait. Each gateway has its own first-come,
+/// first-served queue. A visitor who is blocked by the limit per IP address does not hold up other visitors.
 ///
-/// Each gateway may exceed a limit by one visitor, because its information from other gateways is slightly out of date.
+/// A gateway learns of other gateways' visitors after a short delay, so each gateway may exceed a limit by one visitor.
+/// This class is not thread-safe.
 public final class VisitorQueue {
     /// A visitor who has not polled for this long is removed from the queue.
     public static final Duration POLL_TIMEOUT = Duration.ofSeconds(20);
 
-    /// The time within which an admitted visitor's session either becomes visible or is refused.
+    /// How long an admitted visitor counts toward the limits without having a session. Within this time, the
+    /// session either appears or is refused.
     static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(10);
 
     static final int MAX_WAITING = 2_000;
 
-    /// The number of waiting visitors from one address is limited to this multiple of the per-address limit.
-    /// Otherwise, one address could fill the whole queue.
+    /// At most this factor times `VisitorLimits.perAddress` visitors from one IP address may wait. Otherwise, one
+    /// address could fill the whole queue.
     static final int PER_ADDRESS_QUEUE_FACTOR = 10;
 
     private final VisitorLimits limits;

@@ -13,15 +13,15 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 
-/// Detects nodes that stop responding and nodes that recover. Every node tracks these events, but only the reachable
-/// node whose name sorts first reports them, so each is reported once per cluster. This class is not thread-safe.
+/// Detects nodes that stop responding and nodes that recover. Every node runs a detector. To avoid duplicate alerts,
+/// only one node reports the events: the reachable node whose name sorts first. This class is not thread-safe.
 final class NodeOutageDetector {
     /// Shorter outages, such as a restart of Carrel or a quick reboot, are not reported.
     static final Duration MIN_OUTAGE = Duration.ofMinutes(1);
 
     private final NodeName me;
-    /// The nodes that have responded since this process started. A node that was already down has been reported
-    /// earlier.
+    /// The nodes that have responded since this process started. Only their outages are reported, because older
+    /// outages have been reported already.
     private final Set<NodeName> seenUp = new HashSet<>();
 
     private final Map<NodeName, Instant> downSince = new HashMap<>();
@@ -40,7 +40,7 @@ final class NodeOutageDetector {
         record Recovered(NodeName node, Duration after) implements Event {}
     }
 
-    /// Checks the view for changes. Must be called periodically.
+    /// Checks which nodes have stopped responding or have recovered. Must be called periodically.
     /// @return the events that this node must report
     List<Event> check(View view, Instant now) {
         List<Event> events = new ArrayList<>();
@@ -68,8 +68,8 @@ final class NodeOutageDetector {
                 .orElse(0);
     }
 
-    /// Returns whether this node is responsible for reporting. A node that has just recovered leaves the report to
-    /// the nodes that observed its outage.
+    /// Returns whether the local node is responsible for sending alerts. A node never reports its own recovery; a
+    /// node that observed the outage does.
     private boolean isReporter(View view) {
         return view.others().values().stream()
                 .filter(other -> other.state() == OtherNode.State.UP)

@@ -11,7 +11,8 @@ public enum WebhookFormat {
     JSON,
     /// Sends only `text`, because Google Chat rejects unknown fields.
     TEXT,
-    /// Also sends an Adaptive Card. A Teams workflow accepts any body, but later fails if there is no card.
+    /// Sends an Adaptive Card in addition to the `JSON` fields. Without a card, a Teams workflow accepts the
+    /// request but then fails.
     TEAMS;
 
     private static final List<String> NAMES = List.of("json", "text", "teams");

@@ -15,8 +15,8 @@ import org.carrel.feature.compat.maat.MaatSettings;
 
 /// The settings of the compatibility APIs, which imitate older systems. Each API is disabled unless it is configured.
 /// @param shinyProxy whether the portal and its sessions imitate ShinyProxy
-/// @param defaultUrl the URL, without a trailing slash, to which unknown portal paths redirect, as in the legacy pool
-///     service
+/// @param defaultUrl a URL without a trailing slash. Unknown portal paths redirect there, as they did in the legacy
+///     pool service
 public record CompatibilitySettings(
         Optional<MaatSettings> maat, boolean shinyProxy, Optional<String> defaultUrl, PiCluster piCluster) {
     public static final CompatibilitySettings NONE =

@@ -5,11 +5,11 @@ import java.util.Map;
 import org.carrel.web.api.SessionInfo;
 
 /// The attendance at one meeting of a course.
-/// @param sessions the sessions of the course's apps that its members had during the meeting
+/// @param sessions the participants' sessions during the meeting. Only the course's apps are included
 /// @param broken the IDs of the sessions that failed or had a page error during the meeting
 /// @param waiting the users who are currently queued at the responding gateway
 /// @param absent the members of the course's groups who had no session
-/// @param silent the nodes that did not respond, whose ended sessions are missing
+/// @param silent the nodes that did not respond. Sessions that ended on those nodes are not listed
 /// @param names the real names of the waiting and absent users, by user name
 public record AttendanceInfo(
         List<SessionInfo> sessions,

@@ -89,8 +89,8 @@ public final class CourseCapacityForecaster {
         return new Forecast(meeting, places, lacking, enough, findings);
     }
 
-    /// Returns whether the app's most recent start with a known outcome failed. Starts of warm sessions are
-    /// included.
+    /// Returns whether the app's newest session failed to start. Warm sessions count. Sessions that are still
+    /// starting or stopping do not.
     private boolean didLastStartFail(AppId app) {
         return view.reachableSessions()
                 .filter(it -> it.app().equals(app))
@@ -100,8 +100,8 @@ public final class CourseCapacityForecaster {
                 .isPresent();
     }
 
-    /// Returns the other courses that meet at the busiest moment of the meeting. Two courses that follow each other
-    /// do not need capacity at the same time.
+    /// Returns the other courses that compete with this meeting for capacity. Only the busiest moment of the
+    /// meeting counts, because back-to-back courses do not need capacity at the same time.
     private List<Course> concurrentCourses(Course course, Meeting meeting) {
         Map<Course, Meeting> others = new LinkedHashMap<>();
         for (Course other : all)
@@ -121,9 +121,11 @@ public final class CourseCapacityForecaster {
                 .orElse(List.of());
     }
 
-    /// Returns the sessions that may still run when the meeting starts: services, and sessions whose idle timeout
-    /// cannot expire by then. Warm sessions are excluded because they give up their capacity. The participants' own
-    /// sessions are excluded because the simulation places them again.
+    /// Returns the current sessions that may still run when the meeting begins. These are services, and sessions
+    /// whose idle timeout cannot expire by then.
+    ///
+    /// Warm sessions are left out, because they can be evicted. The participants' sessions are left out, because
+    /// the forecast adds a new session for each participant.
     private List<Session> remainingSessions(List<Course> together, Meeting meeting) {
         Stream<Session> others = view.reachableSessions()
                 .filter(it -> it.state().isLive() && !it.owner().is(Role.WARM));
@@ -150,8 +152,8 @@ public final class CourseCapacityForecaster {
 
     private record Unplaced(int people, List<PlacementRequest> sessions) {}
 
-    /// Simulates the placement of the course's sessions. The concurrent courses are placed first, so that two
-    /// courses that do not fit together both get a warning.
+    /// Simulates placing the course's sessions and returns those that do not fit. The concurrent courses get their
+    /// capacity first. If two courses do not fit together, each course's forecast thus shows the shortage.
     private Unplaced simulate(Course course, List<Course> concurrent, List<Session> staying) {
         TrialPlacement trial = new TrialPlacement(nodes, staying);
         List<Course> together = together(concurrent, course);
@@ -174,8 +176,8 @@ public final class CourseCapacityForecaster {
         return new Unplaced(course.people() - placed, lacking);
     }
 
-    /// @param before the number of participants already placed; a participant who gets a seat in an existing shared
-    ///     session needs no new session
+    /// Returns the new sessions that one participant needs. A free seat in a shared session needs no new session.
+    /// @param before how many participants have already been placed
     private List<PlacementRequest> sessions(List<App> apps, Owner person, int before) {
         return apps.stream()
                 .filter(app -> before % app.launching().seats() == 0)

@@ -16,10 +16,11 @@ public record CourseInfo(
         boolean ofSettings,
         List<Instant> begun,
         @Nullable ForecastInfo next) {
-    /// @param places the number of participants for whom there is capacity
+    /// The capacity forecast for one course meeting.
+    /// @param places how many participants can get their sessions
     /// @param lackingBytes the additional memory needed for the sessions that fit on no node
     /// @param lackingMillis the additional millicores needed for those sessions
-    /// @param enough a smaller `reserve` value with which all sessions would fit
+    /// @param enough if the course's `reserve` were lowered to this percentage, all sessions would fit
     /// @param ready the number of warm sessions that are currently available
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ForecastInfo(

@@ -19,7 +19,8 @@ import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Forecast.Finding;
 import org.carrel.feature.courses.model.Forecast.Kind;
 
-/// Finds the settings that exclude participants from a course, regardless of the cluster's capacity.
+/// Finds the quotas and other settings that would prevent a course's participants from starting sessions, even with
+/// enough capacity.
 final class CourseRules {
     /// A placeholder user who belongs to no group.
     private static final UserId PLACEHOLDER_USER = new UserId("nobody");
@@ -44,7 +45,7 @@ final class CourseRules {
                             () -> exclude(course.people(), Kind.GONE, id.value(), 0));
     }
 
-    /// Returns the number of participants that the strictest rule allows.
+    /// Returns how many participants can start their sessions under the most restrictive setting.
     int places() {
         return places;
     }
@@ -68,8 +69,8 @@ final class CourseRules {
                     : members.get(i % members.size()).user();
             for (Limit limit : catalog.allowance(app, person).limits()) {
                 peopleByLimit.merge(limit, 1, Integer::sum);
-                if (limit.counted() instanceof LimitScope.OfUser
-                        && limit.most() < course.apps().size()) tooFew.add(limit.most());
+                if (limit.scope() instanceof LimitScope.OfUser
+                        && limit.max() < course.apps().size()) tooFew.add(limit.max());
             }
         }
         if (!tooFew.isEmpty()) exclude(tooFew.size(), Kind.USER_LIMIT, "", Collections.min(tooFew));
@@ -77,16 +78,16 @@ final class CourseRules {
     }
 
     private void checkShared(App app, Limit limit, int people) {
-        switch (limit.counted()) {
+        switch (limit.scope()) {
             case LimitScope.OfApp _ -> {
                 int others = concurrent.stream()
                         .filter(it -> it.apps().contains(app.id()))
                         .mapToInt(Course::people)
                         .sum();
-                exclude(people + others - limit.most(), Kind.APP_LIMIT, app.title(), limit.most());
+                exclude(people + others - limit.max(), Kind.APP_LIMIT, app.title(), limit.max());
             }
             case LimitScope.OfGroup(var group) ->
-                exclude(people - limit.most() / course.apps().size(), Kind.GROUP_LIMIT, group, limit.most());
+                exclude(people - limit.max() / course.apps().size(), Kind.GROUP_LIMIT, group, limit.max());
             case LimitScope.OfUser _, LimitScope.OfUserInApp _ -> {}
         }
     }

@@ -33,7 +33,8 @@ public final class CourseWarmingCatalog extends ForwardingAppCatalog {
     private final InstantSource time;
     private volatile OpenCourses open = new OpenCourses(List.of(), 0, List.of());
 
-    /// Caches the list of open courses for one second, because every placement needs the list.
+    /// The courses with a meeting in progress or about to begin. Every session placement needs this list, so it is
+    /// cached for one second.
     private record OpenCourses(List<Course> all, long second, List<Course> courses) {}
 
     /// @param supportsWarm tests whether an app supports warm sessions

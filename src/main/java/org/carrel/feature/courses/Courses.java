@@ -77,7 +77,7 @@ public record Courses(
         return courses;
     }
 
-    /// Returns those of the course's apps that are still in the catalog.
+    /// Returns the course's apps, except those that are no longer in the catalog.
     List<App> apps(Course course) {
         return course.apps().stream()
                 .flatMap(id -> catalog.find(id).stream())
@@ -93,15 +93,16 @@ public record Courses(
                 .toList();
     }
 
-    /// Returns whether the user may manage the course. Managing all of its apps is sufficient, because managers can
-    /// already see who uses their apps.
+    /// Returns whether the user may manage the course. A manager of all the course's apps may do so. The attendance
+    /// list reveals nothing new, because managers already see who uses their apps.
     public boolean isManagedBy(Course course, Principal who) {
         List<App> apps = apps(course);
         return who.isAdmin() || !apps.isEmpty() && apps.stream().allMatch(app -> mayPlanWith(app, who));
     }
 
-    /// Only administrators may schedule courses for a published app, because its owners appointed themselves. The
-    /// managers of other apps were appointed by an administrator.
+    /// Returns whether the user may schedule courses for the app. Normally the app's managers may, because an
+    /// administrator appointed them. A published app's owners have no such approval, so only administrators may
+    /// schedule courses for a published app.
     private static boolean mayPlanWith(App app, Principal who) {
         return app.launching().published().isPresent()
                 ? who.isAdmin()

@@ -15,8 +15,8 @@ import org.carrel.server.WebServices;
 import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;
 
-/// Schedules classes: forecasts whether a course fits on the nodes, starts warm sessions for it, and reports
-/// attendance.
+/// Lets managers schedule courses. For each course, this feature forecasts the capacity, starts warm sessions and
+/// reports attendance.
 public final class CoursesFeature implements Feature {
     @Override
     public void addCalls(NodeProtocol protocol) {

@@ -26,12 +26,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Imports and exchanges courses in the format of earlier versions, which use one file and one long poll. Each course
-/// has one stamp, and the highest stamp wins. This node sends the record's change count as the stamp, and raises the
-/// count to every stamp that it imports.
+/// Imports courses from earlier Carrel versions, and exchanges courses with nodes that still run those versions.
+///
+/// Earlier versions store all courses in one file and replicate them by long polling. Each course has a timestamp, and
+/// the copy with the highest timestamp wins. This node sends a course's change count in place of the timestamp. When it
+/// receives a higher timestamp, it raises the count to that value.
 public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourses.Request, LegacyCourses.Response> {
     public static final String PATH = "/v1/courses";
-    /// Fetches the courses. Courses are scheduled on gateways, and agents prepare sessions for them.
+    /// Fetches the courses from a gateway. Agents also make this call, because they start warm sessions for the
+    /// courses.
     public static final NodeCall<Request, Response> CALL =
             NodeCall.legacy(PATH, NodeCall.ANY, NodeCall.GATEWAYS, Request.class, Response.class);
 

@@ -63,7 +63,8 @@ import org.carrel.session.Homes;
 
 /// Tracks which node stores each user's home directory, moves homes between nodes, and keeps replicas of them.
 public final class HomesFeature implements Feature, StoredHomes {
-    /// How often homes are checked on a node without replicas. A change to an account triggers a check at once.
+    /// How often a node checks its home directories if replication is off. A change to a user account triggers a
+    /// check at once.
     private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
 
     @Override

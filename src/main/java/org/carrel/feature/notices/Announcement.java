@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.replication.Latest;
 
-/// The notice that an administrator announced, in the replicated store.
-/// @param notice empty after it was withdrawn
+/// The replicated record of the notice that an administrator announced.
+/// @param notice empty if the notice was withdrawn
 public record Announcement(Latest<Optional<NoticeInfo>> notice) {
     public static final Announcement NONE = new Announcement(Latest.initial(Optional.empty()));
     /// The key of the only record.

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Imports and exchanges the announcement in the format of earlier versions, which use one file and a long poll for a
-/// notice with a higher stamp. The stamp maps directly to the record's revision.
+/// Imports and exchanges the administrator's announcement in the format of earlier Carrel versions.
+///
+/// Those versions store the announcement in one file, with a timestamp. Nodes long-poll each other for an announcement
+/// with a higher timestamp. This node uses the record's revision as that timestamp.
 public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.Request, LegacyNotice.Response> {
     public static final String PATH = "/v1/notice";
     /// Fetches the administrator's announcement, which gateways show to all users.
@@ -34,10 +36,10 @@ public final class LegacyNotice implements LegacyState, LegacyCall<LegacyNotice.
     private final ReplicatedStore store;
     private final ReplicatedMap<Announcement> records;
 
-    /// @param at the stamp that the caller already has
+    /// @param at the timestamp of the announcement that the caller already has
     public record Request(long at, long waitMillis) {}
 
-    /// @param notice absent if it was withdrawn
+    /// @param notice absent if the announcement was withdrawn
     public record Response(String nodeId, long at, @Nullable NoticeInfo notice) {}
 
     private record Stored(long at, @Nullable NoticeInfo notice) {}

@@ -13,7 +13,7 @@ import org.carrel.web.rest.Route;
 
 /// Provides the REST endpoints for the notices that are shown to all users.
 public record NoticeResources(Notices notices, Audit audit) {
-    /// Manages the notices that are shown to all users.
+    /// The API path for the notices that are shown to all users.
     public static final String NOTICES = ApiProtocol.ROOT + "/notices";
 
     public List<Route> routes() {

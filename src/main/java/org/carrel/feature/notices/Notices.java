@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.web.rest.Banners;
 
-/// The notices shown to all users. They consist of those in the settings and at most one that an administrator
-/// announced.
+/// The notices that are shown to all users. The settings file can define several notices, and an administrator can
+/// announce one more.
 public interface Notices extends Banners {
     /// Returns the notices that are currently shown.
     List<Notice> shown();

@@ -31,14 +31,18 @@ import org.carrel.feature.usage.api.MachineRuns;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The pools that this node manages. They are opened in the background, because the cloud client libraries are slow to
-/// load. A failure, such as an unreadable ledger, is retried, and no instance is launched until the pools are open.
+/// The pools that this node manages.
+///
+/// The pools open in the background, because the cloud client libraries are slow to load. If opening fails, for example
+/// because the ledger is unreadable, this class tries again. No cloud instance is launched until the pools are open.
 public final class LocalPools implements Pools, AutoCloseable {
-    /// The file with the key by which cloud instances authenticate a node that has no cluster.
+    /// The file with the key that signs commands to cloud instances. A node uses this file only if it is not in a
+    /// cluster.
     static final String KEY_FILE = "pools.key";
 
     private static final Logger log = LoggerFactory.getLogger(LocalPools.class);
-    /// The purpose for deriving the key that signs commands to instances.
+    /// The label for deriving a signing key from the cluster key. The derived key signs commands to cloud
+    /// instances.
     private static final String KEY_PURPOSE = "pools";
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
@@ -81,8 +85,8 @@ public final class LocalPools implements Pools, AutoCloseable {
         return new OrderKey(shared.isPresent() ? shared.get() : ownSeed(directory));
     }
 
-    /// Returns the pools that this node may manage. In a cluster, only gateways may manage pools. Other nodes are
-    /// not trusted to report an instance's address, and lack the key that signs commands to instances.
+    /// Returns the pools that this node may manage. In a cluster, only gateways may manage pools. Other nodes lack
+    /// the key that signs commands to cloud instances. They are also not trusted to report an instance's address.
     public static List<PoolSettings> managed(
             List<PoolSettings> pools, Optional<ClusterKey> cluster, BooleanSupplier isGateway) {
         boolean may = cluster.isEmpty()
@@ -92,7 +96,7 @@ public final class LocalPools implements Pools, AutoCloseable {
     }
 
     /// Returns an alert for each configured pool that this node may not manage. The alerts are also logged, because
-    /// administrators may never open this node's page.
+    /// administrators might never open the portal on this node.
     public static List<Alert> alerts(List<PoolSettings> pools, List<PoolSettings> managed) {
         List<Alert> alerts = new ArrayList<>();
         for (PoolSettings pool : pools) {
@@ -109,7 +113,8 @@ public final class LocalPools implements Pools, AutoCloseable {
         return alerts;
     }
 
-    /// Reads or creates the key seed of a node that has no cluster.
+    /// Reads or creates the seed of the key that signs commands to cloud instances. A node in a cluster derives the
+    /// seed from the cluster key instead.
     private static byte[] ownSeed(Path directory) throws IOException {
         Files.createDirectories(directory);
         Path file = directory.resolve(KEY_FILE);

@@ -98,7 +98,8 @@ public final class PoolsFeature implements Feature, SimulationProvider {
         if (!managed.isEmpty()) {
             Path directory = StateDirectory.NODE.in(node.settings);
             OrderKey key = LocalPools.orderKey(node.clusterKey, directory);
-            // This comes before the pools open, so that a pool that an earlier version drained rents nothing.
+            // Import these overrides before the pools open. Otherwise a pool that was drained under an earlier Carrel
+            // version could launch machines.
             running.cluster()
                     .reconcileLegacyMetadata(new LegacyPoolOverrides(
                             overrides.records(),

@@ -41,8 +41,10 @@ import org.carrel.session.access.PathModeRule;
 import org.carrel.session.agent.Agent;
 import org.carrel.web.rest.Publishers;
 
-/// Opens publishing on one node. This takes three steps, because the agent needs the catalog of published apps, a build
-/// needs the agent, and a deployment needs the cluster.
+/// Sets up publishing on one node in three steps:
+/// * The constructor creates the catalog of published apps, which the agent needs.
+/// * `attach` sets up builds, which need the agent.
+/// * `start` sets up deployments, which need the cluster.
 final class PublishingStartup implements Feature.Startup {
     private static final String ARCHIVES = "archives";
 

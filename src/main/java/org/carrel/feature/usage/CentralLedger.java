@@ -22,18 +22,19 @@ import org.carrel.feature.usage.model.UsagePeriod;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replicates this node's ledger to a database that all nodes share. Each node writes to its local file first and
-/// copies the changes later, so a database outage blocks nothing and loses nothing.
+/// Copies this node's usage ledger to a central database that all nodes share. Each node writes to its local ledger
+/// file first and copies the rows later. An outage of the central database therefore blocks nothing and loses nothing.
 ///
-/// The replication position is stored both locally and in the database, and the lower value applies. A new or restored
-/// database therefore receives the rows that it lacks. Copying a row twice is harmless.
+/// Both the local file and the central database record how far copying has progressed. Copying resumes from the earlier
+/// of the two positions, so a new or restored database receives the rows that it lacks. Copying a row twice is
+/// harmless.
 public final class CentralLedger implements UsageReports, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CentralLedger.class);
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(10);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final int BATCH_VERSIONS = 1000;
-    /// The local checkpoint for the version of the last copied row. The `FILE` checkpoint holds the ID by which the
-    /// central database knows this file.
+    /// The names of two checkpoints in the local ledger file. `COPIED` holds the version of the last row that was
+    /// copied to the central database. `FILE` holds the ID by which the central database knows the local file.
     private static final String COPIED = "copied";
 
     private static final String FILE = "file";
@@ -56,7 +57,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     }
 
     /// @param local this node's local database
-    /// @param retention how long a period is retained after its end
+    /// @param retention how long a usage period is kept after it ends
     public static CentralLedger open(LedgerStore local, LedgerStore central, Duration retention, InstantSource time) {
         CentralLedger ledger = new CentralLedger(local, central, retention, time);
         ledger.thread = Optional.of(Threads.startDaemon("central-ledger", ledger::run));
@@ -72,7 +73,8 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
         return new Report(tally.lines(), Set.of());
     }
 
-    /// Returns the reason why copying is currently failing, if it is.
+    /// Returns the reason why the last attempt to copy rows to the central database failed, or empty if it
+    /// succeeded.
     public Optional<String> problem() {
         return problem;
     }
@@ -122,7 +124,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
         return false;
     }
 
-    /// Copies all missing rows, with one transaction per batch.
+    /// Copies all rows that the central database lacks, with one transaction per batch.
     void copy() throws SQLException {
         try (Connection from = local.open()) {
             PeriodTable periods = new PeriodTable(from);
@@ -160,7 +162,8 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
         }
     }
 
-    /// Returns the ID of the local file. The ID is random, because a node name may be reused with a different file.
+    /// Returns the random ID of the local ledger file. The node name cannot serve as the ID, because a new node
+    /// with a different file may reuse the name.
     private static String fileId(Connection local) throws SQLException {
         long number = checkpoint(local, FILE);
         if (number == 0) {
@@ -170,8 +173,8 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
         return FILE + "-" + Long.toHexString(number);
     }
 
-    /// Deletes expired rows periodically. Every node does this for all rows, because a removed node cannot delete
-    /// its own.
+    /// Periodically deletes expired rows from the central database. Each node deletes the expired rows of all
+    /// nodes, because a node that has left the cluster cannot delete its own rows.
     private void purgeExpired(Connection to) throws SQLException {
         Instant now = time.instant();
         if (lastPurge.isAfter(now.minus(LocalLedger.PURGE_INTERVAL))) return;

@@ -13,8 +13,8 @@ import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.feature.usage.model.UsageAggregator;
 
-/// Combines the ledgers of all nodes by querying them concurrently. Unreachable nodes are skipped, and the report lists
-/// them together with the nodes that timed out.
+/// Queries the usage ledgers of all nodes concurrently and combines the results. If a node is unreachable or times out,
+/// the report omits that node's data and lists its name.
 public record ClusterLedger(Views views, Nodes nodes) implements UsageReports {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(15);
 
@@ -37,7 +37,8 @@ public record ClusterLedger(Views views, Nodes nodes) implements UsageReports {
         return new Report(tally.lines(), responses.unreachable());
     }
 
-    /// @param runsToShare finished runs to send along, because other nodes may not have them yet
+    /// @param runsToShare finished runs of cloud instances to send with the query, because the other nodes may not
+    ///     have them yet
     Responses<MachineUsageRecords> machines(Instant from, Instant until, List<FinishedRun> runsToShare)
             throws InterruptedException {
         return nodes.all(

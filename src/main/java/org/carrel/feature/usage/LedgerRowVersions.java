@@ -5,8 +5,8 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 
-/// Queries the row versions in a node's ledger. Each write gives its rows a new, higher version, so replication needs
-/// only the rows after the last copied version.
+/// Queries the row versions in a node's ledger. Each write gives its rows a new, higher version. [CentralLedger]
+/// therefore only has to copy the rows whose version is above the last one that it copied.
 final class LedgerRowVersions {
     private static final List<String> TABLES = List.of("spell", "run", "arrival");
 

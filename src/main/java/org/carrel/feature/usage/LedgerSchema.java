@@ -8,9 +8,11 @@ import java.util.List;
 /// The ledger's schema migrations, which use the same SQL for SQLite and PostgreSQL. Never change a released migration;
 /// append a new one instead.
 final class LedgerSchema {
-    /// Times are in milliseconds since the epoch, and money is in millionths of the currency unit. The version
-    /// column increases with each change of a row, which allows incremental replication. In the central database,
-    /// the version is always 0.
+    /// The migration that creates the tables for usage periods and cloud instance runs. Times are in milliseconds
+    /// since the epoch. Money is in millionths of the currency unit.
+    ///
+    /// In a node's ledger, the `version` column increases whenever a row changes, which allows incremental
+    /// replication. In the central database, that column is always 0.
     private static final List<String> PERIODS_AND_RUNS = List.of(
             """
             create table spell (

@@ -13,7 +13,8 @@ import org.carrel.config.SettingsSection;
 import org.carrel.domain.quota.Prices;
 
 /// The settings of the usage ledger.
-/// @param keep the retention period, from 32 days to 10 years, so that a full month can always be billed
+/// @param keep the retention period, from 32 days to 10 years. The minimum ensures that a full month can always be
+///     billed
 /// @param database the database that all nodes share, or empty if each node keeps only its own file
 /// @param prices the prices of the resources that sessions use on the cluster's own machines
 public record LedgerSettings(Duration keep, Optional<Database> database, Prices prices) {
@@ -37,7 +38,8 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
     private static final Pattern PRICE = Pattern.compile("\\d{1,6}(\\.\\d{1,6})?");
 
     /// @param url the PostgreSQL JDBC URL, without a password
-    /// @param passwordFile a file with the password on one line, or empty to use `~/.pgpass` or no password
+    /// @param passwordFile a file with the password on one line. Without this file, the driver uses `~/.pgpass` or
+    ///     connects without a password
     public record Database(String url, Optional<String> user, Optional<Path> passwordFile) {}
 
     private static LedgerSettings read(SectionReader section, Path base) {

@@ -32,8 +32,8 @@ public interface LedgerStore {
     /// Returns the database's name for use in messages.
     String name();
 
-    /// Describes a failure for administrators. A missing library appears as a `LinkageError` when one of its
-    /// classes is first used.
+    /// Describes a database failure for administrators. A `LinkageError` is reported as a damaged installation,
+    /// because Java throws it on the first use of a missing library.
     static String describeFailure(Throwable broken) {
         return switch (broken) {
             case SQLException sqlError -> String.valueOf(sqlError.getMessage());
@@ -70,7 +70,7 @@ public interface LedgerStore {
         try (Connection connection = file(directory).open();
                 PreparedStatement attach = connection.prepareStatement("attach ? as other");
                 Statement statement = connection.createStatement()) {
-            // Opening the other database upgrades its schema if it is from an earlier version.
+            // If an earlier Carrel version created the other database, opening it upgrades its schema.
             file(other).open().close();
             attach.setString(1, other.resolve(SqliteStore.NAME).toString());
             attach.execute();
@@ -130,8 +130,8 @@ public interface LedgerStore {
             return connect(SQLiteConfig.TransactionMode.DEFERRED);
         }
 
-        /// @param mode the transaction mode; writers take the write lock at the start, so that they cannot fail
-        ///     to get it halfway through
+        /// @param mode the transaction mode. Writers use `IMMEDIATE`, which takes the write lock when the
+        ///     transaction begins. The transaction then cannot fail halfway for lack of that lock
         private Connection connect(SQLiteConfig.TransactionMode mode) throws SQLException {
             SQLiteConfig config = new SQLiteConfig();
             config.setJournalMode(SQLiteConfig.JournalMode.WAL); // Readers do not wait for writers.

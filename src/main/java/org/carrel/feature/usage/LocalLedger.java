@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /// use. Any thread may add and read rows, but only one thread writes to the file.
 public final class LocalLedger implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LocalLedger.class);
-    /// Beyond this limit, the oldest periods are dropped and counted. With a hundred sessions, the buffer covers a
-    /// disk failure of several weeks.
+    /// The maximum number of buffered rows of each type. Beyond this limit, the oldest usage periods are dropped
+    /// and counted as lost. With a hundred sessions, the buffer lasts through a disk failure of several weeks.
     static final int MAX_UNWRITTEN = 100_000;
 
     static final Duration PURGE_INTERVAL = Duration.ofHours(6);
@@ -60,7 +60,7 @@ public final class LocalLedger implements AutoCloseable {
         }
     }
 
-    /// @param retention how long a period is retained after its end
+    /// @param retention how long a usage period is kept after it ends
     /// @param isCopied whether rows are replicated to a `CentralLedger`
     public LocalLedger(LedgerStore store, Duration retention, boolean isCopied, InstantSource time) {
         this.isCopied = isCopied;
@@ -80,7 +80,7 @@ public final class LocalLedger implements AutoCloseable {
         }
     }
 
-    /// Buffers the runs, ignoring duplicates. Never blocks.
+    /// Adds finished runs of cloud instances to the write buffer, ignoring duplicates. Never blocks.
     void add(List<FinishedRun> runs) {
         synchronized (unwritten) {
             if (unwrittenRuns.size() + runs.size() > MAX_UNWRITTEN) lost += runs.size();
@@ -88,7 +88,7 @@ public final class LocalLedger implements AutoCloseable {
         }
     }
 
-    /// Buffers the arrival. Never blocks.
+    /// Adds the record of a user's wait for a cloud instance to the write buffer. Never blocks.
     void add(PoolArrival poolArrival) {
         synchronized (unwritten) {
             if (unwrittenArrivals.size() >= MAX_UNWRITTEN) lost++;
@@ -102,7 +102,7 @@ public final class LocalLedger implements AutoCloseable {
         }
     }
 
-    /// Returns the periods that are missing or out of date in the file.
+    /// Returns the buffered usage periods, whose latest state is not in the ledger file yet.
     Map<Key, UsagePeriod> unwritten() {
         synchronized (unwritten) {
             return new HashMap<>(unwritten);
@@ -173,7 +173,7 @@ public final class LocalLedger implements AutoCloseable {
         }
     }
 
-    /// Returns the reason why writing is currently failing, if it is.
+    /// Returns the reason why the last write to the ledger file failed, or empty if it succeeded.
     public Optional<String> problem() {
         return problem;
     }

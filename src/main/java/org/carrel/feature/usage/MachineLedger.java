@@ -30,16 +30,17 @@ import org.carrel.feature.usage.model.MachineUsageRecords;
 import org.carrel.feature.usage.model.PoolArrival;
 import org.carrel.feature.usage.model.UsagePeriod;
 
-/// Records the runs of cloud instances locally and sends them to all other nodes. The next pool manager then knows the
-/// month's cost, even if this node is permanently lost.
+/// Records the runs of cloud instances in this node's ledger, and sends them to all other nodes. If this node is lost,
+/// the node that takes over a pool still knows the month's cost.
 public final class MachineLedger implements MachineRuns {
     private final NodeName node;
     private final LocalLedger ledger;
     private final ClusterLedger cluster;
     private final Function<Owner, Set<String>> groups;
-    /// The current period of each instance, keyed by pool and slot number.
+    /// The current usage period of each cloud instance, keyed by pool and slot number.
     private final Map<String, UsagePeriod> currentPeriods = new HashMap<>();
-    /// The most recent runs, newest last. They are sent again with each new run, for nodes that missed them.
+    /// The most recent runs of cloud instances, newest last. Each broadcast repeats all of them, in case a node
+    /// missed an earlier broadcast.
     private final Deque<FinishedRun> recentRuns = new ArrayDeque<>();
     private final AtomicBoolean broadcastPending = new AtomicBoolean();
 

@@ -28,9 +28,10 @@ import org.carrel.session.SessionUse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records the usage of this node's sessions by watching the view on its own thread, independently of the agent. The
-/// start or end of a period is written immediately, and ongoing periods are written every `WRITE_INTERVAL`. After a
-/// crash, accounting resumes from the stored periods and the agent's journal, without gaps or duplicates.
+/// Records the usage of this node's sessions. A separate thread watches the node's [View], independently of the agent.
+///
+/// A usage period is written immediately when it starts or ends, and every `WRITE_INTERVAL` in between. After a crash,
+/// accounting resumes from the stored periods and the agent's journal, without gaps or duplicates.
 public final class SessionLedger implements NodeLedger, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionLedger.class);
     static final Duration WRITE_INTERVAL = Duration.ofSeconds(30);
@@ -53,7 +54,8 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
     private Instant lastWrite = Instant.MIN;
     private Instant lastFullScan = Instant.MIN;
     private View lastView = View.EMPTY;
-    /// The current periods of live sessions. Queries extend them to the current time.
+    /// The current usage period of each live session. A query treats these periods as lasting until the time of the
+    /// query.
     private volatile List<UsagePeriod> currentPeriods = List.of();
     private Optional<Following> following = Optional.empty();
 
@@ -68,8 +70,8 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
     }
 
     /// @param localLedger the ledger, which the caller must close after closing this object
-    /// @param opened a time before the agent started, so that sessions that the agent found ended count as having
-    ///     ended earlier
+    /// @param opened a time before the agent started. If the agent finds at startup that a session has died, this
+    ///     time shows that the session ended while Carrel was not running
     public static SessionLedger open(
             LocalLedger localLedger,
             Views views,
@@ -85,7 +87,6 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
         return ledger;
     }
 
-    /// See `Node.usage`.
     @Override
     public List<UsageLine> tally(UsageQuery usageQuery) throws IOException {
         Instant now = time.instant();
@@ -99,7 +100,6 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
         return tally.lines();
     }
 
-    /// See `Node.rentedMachines`.
     @Override
     public MachineUsageRecords machines(Instant from, Instant until, List<FinishedRun> receivedRuns)
             throws IOException {

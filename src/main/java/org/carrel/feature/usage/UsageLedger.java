@@ -80,7 +80,8 @@ public final class UsageLedger implements AlertSource, AutoCloseable {
                 () -> activeAlerts().isEmpty() ? 0 : 1);
     }
 
-    /// Moves aside a ledger that was copied from another node along with the disk.
+    /// If this node's disk is a copy of another node's disk, moves the copied ledger to a separate directory.
+    /// Otherwise, the other node's usage would be counted twice.
     public static void moveCopyAside(Settings settings, NodeIdentity identity) throws IOException {
         if (identity.copiedFrom().isEmpty()) return;
         NodeId other = identity.copiedFrom().get();

@@ -51,7 +51,7 @@ public final class UsageMessages {
         }
     }
 
-    /// @param arrivals null if the sending node does not record arrivals yet
+    /// @param arrivals null if the sending node runs an earlier Carrel version that does not record arrivals
     public record MachineFactsResponse(
             List<UsagePeriod> seen,
             List<FinishedRun> runs,

@@ -32,7 +32,7 @@ import org.carrel.web.rest.Route.Parameter.Type;
 /// their own.
 /// @param zone the time zone that determines day boundaries
 public record UsageResources(UsageReports reports, InstantSource time, ZoneId zone) {
-    /// Returns reports from the usage ledger.
+    /// The path of the REST endpoint for usage reports.
     public static final String USAGE = ApiProtocol.ROOT + "/usage";
 
     public List<Route> routes() {

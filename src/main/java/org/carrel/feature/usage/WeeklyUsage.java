@@ -22,9 +22,12 @@ import org.carrel.session.UsedTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Computes a user's usage in the current week for quota checks. It queries the nodes, which have the latest data, and
-/// the central database if there is one, which also covers removed nodes. Neither source overstates usage, so the
-/// larger total is used for each app.
+/// Computes a user's usage in the current week for quota checks. There are two sources:
+/// * The nodes have the latest data.
+/// * The optional central database also has the data of removed nodes.
+///
+/// Either source can miss usage, but neither can overstate it. For each app, the larger of the two totals is therefore
+/// used.
 public record WeeklyUsage(
         ClusterLedger nodes, Optional<CentralLedger> central, InstantSource time, ZoneId zone, Duration timeout)
         implements UsedTime {
@@ -56,7 +59,8 @@ public record WeeklyUsage(
         }
     }
 
-    /// Queries the central database. It is skipped if it is known to be unavailable, to avoid waiting.
+    /// Queries the central database. If the database is known to be unavailable, returns an empty list without
+    /// waiting.
     private List<UsageLine> queryCentral(UsageQuery usageQuery) throws IOException {
         Optional<CentralLedger> present = central.filter(it -> it.problem().isEmpty());
         return present.isPresent() ? present.get().report(usageQuery).lines() : List.of();

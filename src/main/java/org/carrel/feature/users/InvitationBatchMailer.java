@@ -21,10 +21,10 @@ import org.carrel.domain.user.UserId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Emails the invitations of a class, for as long as a client can wait for a response. Every email that was sent is
-/// recorded, so a repeated request continues with the rest.
+/// Emails invitation links to the users in a class list. Sending stops after `TIME_BUDGET`, so that the API client does
+/// not time out. Each sent email is recorded. If the client repeats its request, only the remaining emails are sent.
 record InvitationBatchMailer(InvitationSender mailer, UserProfiles profiles, InstantSource clock) {
-    /// No email is started after this time.
+    /// How long one request keeps starting new emails.
     static final Duration TIME_BUDGET = Duration.ofSeconds(15);
     static final Duration RESEND_AFTER = Duration.ofHours(1);
     private static final Logger LOG = LoggerFactory.getLogger(InvitationBatchMailer.class);
@@ -33,7 +33,8 @@ record InvitationBatchMailer(InvitationSender mailer, UserProfiles profiles, Ins
 
     record Email(RegisteredUser user, String address, String link) {}
 
-    /// @param mailed the users whose email the mail server has accepted, now or recently
+    /// @param mailed the users whose invitation the mail server accepted, either in this request or within the last
+    ///     `RESEND_AFTER`
     /// @param unsent the number of emails that were not attempted
     record Delivery(Set<UserId> mailed, int unsent) {
         static final Delivery NONE = new Delivery(Set.of(), 0);

@@ -6,8 +6,8 @@ import org.carrel.feature.users.UserInvitations.Invitation;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.PortalAddress;
 
-/// Builds invitation links from the address that the administrator uses. If that address works only on this machine,
-/// the link gets the portal's public address.
+/// Builds invitation links. A link normally uses the host name of the administrator's request. If the request came
+/// through `localhost` or the local socket, the link uses the portal's public address instead.
 public record InvitationLinkBuilder(PortalAddress local) {
     private static final Pattern LOOPBACK = Pattern.compile("(localhost|127\\.[0-9.]+|\\[::1])(:[0-9]+)?");
 

@@ -14,8 +14,8 @@ import org.carrel.web.api.Me;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The options of commands that authenticate each request with a user name and password, because the server does not
-/// allow tokens to modify users. On a node, access to the local socket is sufficient.
+/// The options of commands that modify users. The server does not accept tokens for such changes, so these commands
+/// send a user name and password with each request. If a command uses a node's local socket, it needs no password.
 final class PasswordAuthOptions {
     @Mixin
     ServerOptions options = new ServerOptions();

@@ -21,11 +21,12 @@ public record PeoplePage(
         PageResponses responses, PortalLinks links, PasswordLocations passwords, UserAdministration users) {
     /// The data for `people.html`, where administrators manage users.
     /// @param mail whether invitations can be sent by email
-    /// @param proxies the providers whose users also choose a password in Carrel
+    /// @param proxies the identity providers whose users also choose a password in Carrel
     /// @param password as in `AccountFacts`
-    /// @param again the URL for re-authentication, to which the page appends the return path; null if the user
-    ///     re-authenticates with a password
-    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 12)
+    /// @param again the URL for re-authentication, or null if the user re-authenticates with a password. The page
+    ///     appends the return path to this URL
+    /// @param isolated whether the browser tab may keep the proof of a re-authentication for use on other pages
+    ///     (ADR 12)
     record PeopleFacts(
             String title,
             Me me,

@@ -43,7 +43,7 @@ public record RosterResources(
         Audit audit,
         AppCatalog catalog,
         InstantSource clock) {
-    /// Imports a class list.
+    /// The path of the REST endpoint that imports a class list.
     public static final String ROSTER = ApiProtocol.ROOT + "/roster";
 
     public List<Route> routes() {
@@ -114,7 +114,9 @@ public record RosterResources(
         return links;
     }
 
-    /// A row that happens to have the name of an invited administrator must not get that account's link.
+    /// Returns the user who should get an invitation link for this row of the class list, if any. Existing
+    /// administrators are excluded. Otherwise, a student with the same user name as an invited administrator would
+    /// get the link to that administrator's account.
     private Optional<RegisteredUser> invitee(Step step) {
         return users.service()
                 .user(step.user())

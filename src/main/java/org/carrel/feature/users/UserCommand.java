@@ -64,7 +64,8 @@ public final class UserCommand extends CommandWithSubcommands {
         return ApiProtocol.USERS + "/" + user;
     }
 
-    /// Reads a new password. On a terminal, the user must type it twice. From a pipe, it is read once.
+    /// Reads a new password. On a terminal, the user must type the password twice. From a pipe, the password is
+    /// read once.
     private static String promptNewPassword(CommandEnvironment environment, String account) throws CommandException {
         var prompt = environment.promptSecret();
         String password = prompt.apply("New password for " + account + ": ").orElse("");

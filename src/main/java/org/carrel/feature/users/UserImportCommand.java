@@ -104,7 +104,7 @@ final class UserImportCommand extends UserCommand.Change {
     }
 
     /// Imports the users and emails their invitations. The server limits the time that one request spends sending
-    /// emails, so this method repeats the request as long as it makes progress.
+    /// emails. This method therefore repeats the request until no emails remain or a request sends none.
     private RosterInfo applyAndMail(ApiClient client, byte[] content) throws IOException {
         RosterInfo first = send(client, content, "apply=true&mail=true");
         RosterInfo last = first;

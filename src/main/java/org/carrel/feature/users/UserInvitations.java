@@ -37,8 +37,8 @@ public final class UserInvitations {
     private final Predicate<UserId> hasRightsByName;
     private final InstantSource clock;
 
-    /// @param hasRightsByName tests whether the settings grant permissions to a user name, which a new user with
-    ///     that name would inherit
+    /// @param hasRightsByName tests whether the settings grant permissions to a user name. A new user who chose
+    ///     that name would inherit those permissions
     public UserInvitations(
             Signer signer,
             UserService users,
@@ -64,7 +64,7 @@ public final class UserInvitations {
         /// applies.
         record Invalid() implements Status {}
 
-        /// All places of a group invitation are taken.
+        /// The group has reached the number of members that the invitation allows.
         record Full(int places) implements Status {}
     }
 
@@ -97,8 +97,8 @@ public final class UserInvitations {
         return read(code).<Status>map(this::find).orElseGet(Status.Invalid::new);
     }
 
-    /// Accepts an invitation and sets the password.
-    /// @param name the name that a new user entered. A personal invitation ignores it
+    /// Accepts an invitation and sets the user's password.
+    /// @param name the user name that the new user chose. Only group invitations use this parameter
     public Outcome accept(String code, String name, String password) throws IOException, InterruptedException {
         Optional<String[]> read = read(code);
         return switch (find(code)) {
@@ -154,7 +154,8 @@ public final class UserInvitations {
                 .orElseGet(Status.Invalid::new);
     }
 
-    /// Returns a value that changes when the password is set or the name is given to another user.
+    /// Returns a value that changes when the user's password is set, or when another person gets the same user
+    /// name.
     private static String accountStamp(RegisteredUser user) {
         return Account.stampOf(user.generation() + " " + user.since() + " "
                 + user.administered().passwordHash().orElse(""));

@@ -32,7 +32,7 @@ import org.carrel.web.rest.Route;
 /// Provides the REST endpoints with which administrators manage users. Users who are defined in a users file are
 /// listed, but can be changed only in that file.
 public record UserResources(UserAdministration users, InvitationLinkBuilder linkBuilder, Audit audit) {
-    /// Manages the invitation links with which several people can sign up.
+    /// The path of the REST endpoints for group invitation links, with which several people can sign up.
     public static final String OPEN_INVITATIONS = ApiProtocol.ROOT + "/open-invitations";
 
     public static final String INVITATION_LINKS = ApiProtocol.ROOT + "/invitation-links";

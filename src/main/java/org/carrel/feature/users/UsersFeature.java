@@ -45,7 +45,8 @@ public final class UsersFeature implements Feature {
         };
     }
 
-    /// The settings, Linux accounts and some features identify users only by name.
+    /// Returns whether anyone with this user name would get existing rights. This can happen because the settings,
+    /// Linux accounts and some features identify users only by name.
     private static boolean hasRightsByName(NodeContext node, UserId name) {
         return node.extensions.all(RightsByName.class).stream().anyMatch(rights -> rights.existFor(name))
                 || node.apps.configured.entries().stream()

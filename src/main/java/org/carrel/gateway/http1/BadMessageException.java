@@ -1,7 +1,7 @@
 package org.carrel.gateway.http1;
 
-/// Thrown when an HTTP message is malformed, ambiguous or over a limit. The exception has no stack trace, because
-/// unauthenticated clients can trigger it at any rate.
+/// Thrown when an HTTP message is malformed, ambiguous or over a limit. Unauthenticated clients can trigger this
+/// exception as often as they like, so it avoids the cost of a stack trace.
 public final class BadMessageException extends Exception {
     private final int status;
     private final String reason;

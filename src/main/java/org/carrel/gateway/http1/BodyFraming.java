@@ -29,7 +29,7 @@ public abstract sealed class BodyFraming {
 
     public abstract boolean isDone();
 
-    /// Returns how many upcoming bytes are known to belong to the body without being inspected.
+    /// Returns how many upcoming bytes certainly belong to the body and therefore need no inspection.
     public long skippableBytes() {
         return 0;
     }

@@ -4,8 +4,9 @@ import static org.carrel.gateway.http1.BadMessageException.bad;
 
 import io.netty.buffer.ByteBuf;
 
-/// Validates a chunked body without changing it. It rejects input that other parsers could interpret differently: bare
-/// line feeds, control characters in extensions, white space around sizes, and trailers that would override the head.
+/// Validates a chunked HTTP body without changing it. The tracker rejects input that other parsers could interpret
+/// differently: bare line feeds, control characters in chunk extensions, white space around chunk sizes, and trailers
+/// that would override headers.
 ///
 /// A chunk must be smaller than 2^60 bytes. An extension is limited to 256 bytes, and all trailers together to 8 KiB.
 /// Source: RFC 9112 7.1.
@@ -20,8 +21,7 @@ public final class ChunkTracker {
 
         void data(ByteBuf in, int from, int length);
 
-        /// Receives the bytes after the last chunk's size line, which are the trailers and the final empty
-        /// line.
+        /// Receives the trailers and the final empty line, which follow the size line of the last chunk.
         default void trailers(ByteBuf in, int from, int length) {}
     }
 

@@ -13,8 +13,8 @@ final class CookieFilter {
     private static final String CARREL_PREFIX = "carrel_";
     private static final String HOST_PREFIX = "__host-";
     private static final List<String> SECURITY_PREFIXES = List.of(HOST_PREFIX, "__secure-");
-    /// Replaces the `__Host-` prefix of an app's cookie in path mode, because browsers accept that prefix only for
-    /// cookies that apply to the whole host.
+    /// The prefix that replaces `__Host-` in an app's cookie names in path mode. Path mode restricts each cookie to
+    /// the session's path, but browsers accept a `__Host-` cookie only if it applies to the whole host.
     private static final String ESCAPED_HOST_PREFIX = "__Secure-carrel_host-";
 
     private CookieFilter() {}
@@ -25,7 +25,8 @@ final class CookieFilter {
         return lower.startsWith(CARREL_PREFIX);
     }
 
-    /// Quickly tests whether the value might contain one of Carrel's cookies. There are no false negatives.
+    /// Quickly tests whether a `Cookie` header might contain one of Carrel's cookies. False positives are possible,
+    /// but false negatives are not.
     static boolean mayContainCarrelCookie(byte[] bytes, int from, int to) {
         for (int i = from; i + CARREL_PREFIX.length() <= to; i++)
             if ((bytes[i] | 0x20) == 'c'

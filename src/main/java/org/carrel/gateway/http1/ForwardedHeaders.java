@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /// Parses the `X-Forwarded-…` headers of reverse proxies. Each proxy appends a value or a header line. Use this class
 /// only if the directly connected proxy is trusted.
 ///
-/// The Forwarded header of RFC 7239 is ignored, because most proxies pass on whatever the client put in it.
+/// The `Forwarded` header of RFC 7239 is ignored, because most proxies pass on the client's own value unchecked.
 public final class ForwardedHeaders {
     private ForwardedHeaders() {}
 
@@ -43,8 +43,8 @@ public final class ForwardedHeaders {
         return last;
     }
 
-    /// Parses an IP address with an optional port, which Azure's gateways append. An IPv6 address with a port is in
-    /// brackets.
+    /// Parses an IP address that may have a port, such as `192.0.2.1:5000` or `[2001:db8::1]:5000`. Azure's
+    /// gateways append the port.
     static Optional<InetAddress> address(String hop) {
         int bracket = hop.indexOf(']');
         int colon = hop.indexOf(':');
@@ -63,7 +63,8 @@ public final class ForwardedHeaders {
         }
     }
 
-    /// Returns the values of all lines of the field as one list. Source: RFC 9110 5.3.
+    /// Returns the comma-separated values of a header. If the header occurs several times, its values are combined
+    /// into one list. Source: RFC 9110 5.3.
     private static List<String> values(HeaderFields fields, KnownField knownField) {
         List<String> values = new ArrayList<>(2);
         for (int i = 0; i < fields.count(); i++)

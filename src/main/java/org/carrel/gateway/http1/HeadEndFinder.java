@@ -18,9 +18,9 @@ public final class HeadEndFinder {
         lineStart = 0;
     }
 
-    /// @param in a buffer whose reader index is at the head's first byte, in every call since the last `reset`
+    /// @param in the bytes received so far. On every call, the reader index must be at the head's first byte.
     /// @return the length of the head including its empty line, or -1 if more bytes are needed
-    /// @throws BadMessageException as soon as a bare line feed is found or the head exceeds the limit
+    /// @throws BadMessageException as soon as a bare line feed is found or the head exceeds the size limit
     public int find(ByteBuf in) throws BadMessageException {
         int base = in.readerIndex();
         int end = Math.min(in.readableBytes(), maxBytes);

@@ -153,7 +153,7 @@ public final class HeaderFields {
         return HttpChars.matchesIgnoreCase(bytes, valueStarts[i], valueEnds[i], lowerCase);
     }
 
-    /// Returns the index of the first such field, or -1 if there is none.
+    /// Returns the index of the first occurrence of `knownField`, or -1 if the message has none.
     int first(KnownField knownField) {
         if ((present & knownField.bit) == 0) return -1;
         for (int i = 0; i < count; i++) if (knownFields[i] == knownField) return i;
@@ -179,7 +179,8 @@ public final class HeaderFields {
         return all;
     }
 
-    /// Returns the comma-separated tokens of all such fields, in lower case. More than 32 tokens are rejected.
+    /// Returns the comma-separated tokens from all occurrences of `knownField`, in lower case.
+    /// @throws BadMessageException if there are more than 32 tokens
     List<String> tokens(KnownField knownField) throws BadMessageException {
         int first = first(knownField);
         if (first < 0) return List.of();
@@ -262,8 +263,10 @@ public final class HeaderFields {
         return chunked;
     }
 
-    /// Rejects names that spell a known field with underscores, because an app's server may treat them as that
-    /// field. Identity fields are not rejected, because they are removed later in either spelling.
+    /// Rejects a known header whose name has underscores instead of hyphens, such as `Content_Length`. An app's
+    /// server might treat such a header as the real one.
+    ///
+    /// Headers that identify the client are exempt, because the gateway later removes them in either spelling.
     void rejectUnderscoreAliases() throws BadMessageException {
         for (int i = 0; i < count; i++)
             if (underscored[i] && knownFields[i] != KnownField.OTHER && !knownFields[i].isIdentity())

@@ -3,8 +3,8 @@ package org.carrel.gateway.http1;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.carrel.gateway.http1.BadMessageException.bad;
 
-/// Validates the value of a `SimulatedHost` header. The value is an IP address or a name of letters, digits, `-`, `_`
-/// and `.`, with an optional port. User information, white space and escapes are rejected.
+/// Validates the value of a `Host` header, which is an IP address or a host name, with an optional port. A host name
+/// may contain letters, digits, `-`, `_` and `.`. User information, white space and escapes are rejected.
 final class HostRules {
     private static final int NAME_LIMIT = 253;
 
@@ -20,7 +20,8 @@ final class HostRules {
         }
     }
 
-    /// Validates the value and returns the index at which the host ends and the optional port starts.
+    /// Validates the value of a `Host` header, and returns the index at which the host ends and the optional port
+    /// starts.
     static int hostEnd(byte[] bytes, int from, int to) throws BadMessageException {
         int at = from < to && bytes[from] == '[' ? skipIpv6Literal(bytes, from, to) : skipName(bytes, from, to);
         if (at == from || at - from > NAME_LIMIT) throw bad("malformed Host header");

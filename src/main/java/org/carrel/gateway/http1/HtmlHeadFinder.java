@@ -1,9 +1,9 @@
 package org.carrel.gateway.http1;
 
-/// Finds the position at which content can be inserted at the start of an HTML page's `<head>`. The page may be
+/// Finds the position just after an HTML page's `<head>` tag, where content can be inserted. The page may be
 /// incomplete.
 public final class HtmlHeadFinder {
-    /// The tag has not been found yet, but may appear later in the page.
+    /// The `<head>` tag has not been found yet, but may appear later in the page.
     public static final int UNDECIDED = -1;
     /// The page has no head tag before its body.
     public static final int NONE = -2;

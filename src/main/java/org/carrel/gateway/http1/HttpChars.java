@@ -14,12 +14,13 @@ final class HttpChars {
     /// The bytes allowed in a field value.
     static final boolean[] VALUE = new boolean[256];
 
-    /// The bytes allowed in the path of a request target. This is stricter than typical servers, and excludes `\`,
-    /// `#`, `<`, `>`, `"` and bytes above 0x7e.
+    /// The bytes allowed in the path of a request target. The table is stricter than typical servers: it excludes
+    /// `\`, `#`, `<`, `>`, `"` and bytes above 0x7e.
     static final boolean[] PATH = new boolean[256];
 
-    /// The bytes allowed in a query: all visible ASCII characters except `#`. Browsers do not encode `\`, and
-    /// scripts may not encode quotes either. Source: URL Standard, "query percent-encode set".
+    /// The bytes allowed in a query string: all visible ASCII characters except `#`. Backslashes are allowed
+    /// because browsers do not encode them. Quotes are allowed because scripts might not encode them. Source: URL
+    /// Standard, "query percent-encode set".
     static final boolean[] QUERY = new boolean[256];
 
     /// Maps each hexadecimal digit to its value, and all other bytes to -1.

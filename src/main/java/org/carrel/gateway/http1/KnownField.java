@@ -33,8 +33,9 @@ public enum KnownField {
     TE("te"),
     HTTP2_SETTINGS("http2-settings"),
 
-    /// The fields from here to `IDENTITY`, and all fields with one of the `IDENTITY_PREFIXES`, identify the client.
-    /// The gateway removes them and sets its own values.
+    /// The constants from here to `IDENTITY` are headers that identify the client. Headers that start with one of
+    /// the `IDENTITY_PREFIXES` also belong to this group. The gateway removes all of these headers and sets its own
+    /// values.
     X_FORWARDED_FOR("x-forwarded-for"),
     X_FORWARDED_PROTO("x-forwarded-proto"),
     X_FORWARDED_HOST("x-forwarded-host"),
@@ -62,7 +63,8 @@ public enum KnownField {
     LOCATION("location"),
     TRAILER("trailer"),
     CLEAR_SITE_DATA("clear-site-data"),
-    /// Fields that affect the whole origin. They are removed if the app shares its origin with others.
+    /// Response headers that affect a whole web origin. If the app does not have its own web origin, the gateway
+    /// removes these headers.
     WHOLE_ORIGIN(
             "service-worker-allowed",
             "strict-transport-security",
@@ -80,7 +82,7 @@ public enum KnownField {
     private static final List<String> IDENTITY_PREFIXES =
             List.of("x-forwarded-", "x-carrel-", "x-sp-", "x-auth-", "x-webauth-", "x-rstudio-", "x-rs-");
 
-    /// The names that have an identity prefix but do not assert an identity.
+    /// The header names that start with one of the `IDENTITY_PREFIXES` but do not identify the client.
     private static final List<String> ALLOWED = List.of(
             // RStudio's pages send these fields and depend on them.
             "x-rs-csrf-token",
@@ -130,8 +132,8 @@ public enum KnownField {
         return compareTo(X_FORWARDED_FOR) >= 0 && compareTo(IDENTITY) <= 0;
     }
 
-    /// Returns whether the field is forbidden in trailers, because it could override a decision that was based on
-    /// the head.
+    /// Returns whether this field is forbidden in HTTP trailers. As a trailer, a forbidden field could override a
+    /// header on which the gateway has already based a decision.
     boolean isForbiddenTrailer() {
         return this != OTHER && this != ACCEPT && this != CONTENT_TYPE && this != WHOLE_ORIGIN;
     }

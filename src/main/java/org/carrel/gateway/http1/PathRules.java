@@ -7,8 +7,12 @@ import static org.carrel.gateway.http1.BadMessageException.bad;
 public final class PathRules {
     private PathRules() {}
 
-    /// Rejects dot segments in every spelling: plain, percent-encoded once or twice, after encoded slashes and
-    /// backslashes, and with path parameters (`..;x`). Also rejects invalid escapes and an encoded NUL.
+    /// Rejects a path that contains an invalid escape, an encoded NUL or a dot segment (`.` or `..`). The check
+    /// also finds a dot segment that:
+    ///
+    /// - is percent-encoded once or twice;
+    /// - follows an encoded slash or backslash;
+    /// - has a path parameter, as in `..;x`.
     static void check(byte[] bytes, int from, int to) throws BadMessageException {
         boolean plain = true;
         for (int i = from; i < to; i++) {
@@ -19,8 +23,8 @@ public final class PathRules {
         if (!plain) checkDecoded(bytes, from, to);
     }
 
-    /// Applies stricter rules to the paths that Carrel itself handles. No escape in such a path may decode to a
-    /// separator.
+    /// Applies additional rules to the paths that Carrel itself handles. Such a path must not contain `//`, or a
+    /// percent-encoded slash, backslash, percent sign or NUL.
     public static void checkStrict(String path) throws BadMessageException {
         for (int i = path.indexOf('%'); i >= 0; i = path.indexOf('%', i + 1)) {
             String digits = path.substring(i + 1, i + 3).toLowerCase(java.util.Locale.ROOT);

@@ -20,8 +20,8 @@ public final class RawRequest {
     private int pathEnd;
     private int targetEnd;
     private int minor;
-    /// The array that holds the authority. This is `bytes`, unless `overrideAuthority` has overridden the
-    /// `SimulatedHost` header.
+    /// The array that holds the request's host and port. This is the same array as `bytes`, unless
+    /// `overrideAuthority` has overridden the `Host` header.
     private byte[] authority = bytes;
     private int authorityStart;
     private int authorityEnd;
@@ -88,7 +88,7 @@ public final class RawRequest {
             throw new BadMessageException(417, "unsupported value in the Expect header");
     }
 
-    /// Reads the `SimulatedHost` header, which is optional in HTTP/1.0. Source: RFC 9112 3.2.
+    /// Reads the `Host` header, which is optional in HTTP/1.0. Source: RFC 9112 3.2.
     private void readHost() throws BadMessageException {
         authority = bytes;
         authorityStart = 0;
@@ -103,8 +103,8 @@ public final class RawRequest {
         hostEnd = HostRules.hostEnd(bytes, authorityStart, authorityEnd);
     }
 
-    /// Reads the request target. It must be in origin form, or in absolute form with the same authority as
-    /// `SimulatedHost`.
+    /// Reads the request target, which is a path or an absolute URL. The host and port of an absolute URL must
+    /// match the `Host` header.
     private void readTarget() throws BadMessageException {
         if (bytes[pathStart] != '/') {
             int scheme = schemeLength();
@@ -126,8 +126,8 @@ public final class RawRequest {
         return authorityEnd > authorityStart;
     }
 
-    /// Sets the authority, for a request whose `SimulatedHost` header is missing or differs from the address that
-    /// the browser used.
+    /// Overrides the request's `Host` header. Use this method if the header is missing or differs from the address
+    /// that the browser used.
     /// @param newAuthority the host and an optional port
     public void overrideAuthority(String newAuthority) throws BadMessageException {
         byte[] given = newAuthority.getBytes(ISO_8859_1);
@@ -137,7 +137,7 @@ public final class RawRequest {
         authorityEnd = given.length;
     }
 
-    /// Returns whether the received `SimulatedHost` header has been overridden.
+    /// Returns whether the received `Host` header has been overridden.
     boolean isAuthorityOverridden() {
         return authority != bytes;
     }
@@ -162,8 +162,9 @@ public final class RawRequest {
         if (upgrade.equals("websocket") && !isMethod("GET")) throw bad("a WebSocket handshake must use the GET method");
     }
 
-    /// Returns whether an upgrade to the protocol may be forwarded. `h2c` and `TLS` would change how the gateway
-    /// must interpret the connection, and an app cannot use an HTTP/2 preface.
+    /// Returns whether the gateway may forward an upgrade to this protocol. Upgrades such as `h2c` and `TLS` are
+    /// excluded, because they would change how the gateway must interpret the connection. An app also cannot use an
+    /// HTTP/2 preface.
     private static boolean isForwardable(String protocol) {
         return !protocol.startsWith("h2")
                 && !protocol.startsWith("http/")
@@ -232,8 +233,8 @@ public final class RawRequest {
         return minor == 0 || connection.contains("close");
     }
 
-    /// Returns the requested upgrade protocol in lower case, or an empty string if there is none that may be
-    /// forwarded.
+    /// Returns the protocol in the `Upgrade` header, in lower case. If the request has no upgrade that the gateway
+    /// may forward, returns an empty string.
     public String upgrade() {
         return upgrade;
     }
@@ -275,15 +276,16 @@ public final class RawRequest {
         return knownField == KnownField.COOKIE || knownField == KnownField.AUTHORIZATION;
     }
 
-    /// Returns whether the request may be retried after a reused connection fails. It must have a safe method and
-    /// no body.
+    /// Returns whether the request may be retried after a reused connection fails. Only a GET, HEAD or OPTIONS
+    /// request without a body or an upgrade may be retried.
     public boolean isRetryable() {
         return !hasBody() && upgrade.isEmpty() && (isMethod("GET") || isMethod("HEAD") || isMethod("OPTIONS"));
     }
 
-    /// Returns whether the request is a top-level browser navigation. Over plain HTTP, browsers omit
-    /// `Sec-Fetch-Dest`, so the method looks for the `Accept` value that they send for pages and frames. Source:
-    /// Fetch standard, "document `Accept` header value".
+    /// Returns whether the request is a top-level browser navigation, according to its `Sec-Fetch-Dest` header.
+    ///
+    /// Browsers omit that header over plain HTTP. The method then looks for the `Accept` value that browsers send
+    /// for pages and frames. Source: Fetch standard, "document `Accept` header value".
     public boolean isDocument() {
         if (!isMethod("GET")) return false;
         int dest = fields.first(KnownField.SEC_FETCH_DEST);
@@ -307,9 +309,9 @@ public final class RawRequest {
         return dest >= 0 && fields.valueIs(dest, "iframe");
     }
 
-    /// Returns whether the request loads an iframe within a page that does not belong to the app.
-    /// @param cookie the name of a cookie that only such frames have; it is needed because a frame's reload appears
-    ///     to be same-origin
+    /// Returns whether the request loads an iframe that is embedded in a page outside the app.
+    /// @param cookie the name of a cookie that only embedded frames have. When such a frame reloads, the request
+    ///     appears to be same-origin, and only the cookie shows that the frame is embedded.
     public boolean isEmbeddedFrame(String cookie) {
         return isFrame()
                 && (!hasHeader("Sec-Fetch-Site", "same-origin")

@@ -6,8 +6,9 @@ import java.util.List;
 
 /// A parsed head of an app's response, stored as offsets into a byte array. One event loop reuses the same instance.
 ///
-/// Parsing is almost as strict as for requests. Duplicate framing headers, which some frameworks send, are accepted
-/// because the gateway writes its own for the browser.
+/// Parsing is almost as strict as for requests. However, some frameworks repeat `Content-Length` or
+/// `Transfer-Encoding`. The parser accepts the duplicates, because the gateway regenerates these headers for the
+/// browser.
 public final class RawResponse {
     private final HeaderFields fields;
     private byte[] bytes = new byte[0];

@@ -35,7 +35,7 @@ public final class RequestRewrite {
     /// The names of the cookies that are private to the gateway and the app. If the set is empty, the app's cookies
     /// pass unchanged.
     private final Set<String> withheld;
-    /// The cookies that the gateway inserts before the browser's cookies.
+    /// The cookies that the gateway adds to each request, in front of the browser's cookies.
     private final String cookies;
     private final byte[][] droppedNames;
     private final int[] droppedHashes;
@@ -44,12 +44,13 @@ public final class RequestRewrite {
 
     private String lastFiltered = "";
 
-    /// @param dropsAuthorization whether to remove the `Authorization` field because it was meant for Carrel
-    /// @param droppedHeaders the names of further fields that are meant only for Carrel
-    /// @param identity the fields to add that identify the user and the client
-    /// @param launchHeaders the fields that the session's launch injects, which replace fields of the same names
-    /// @param withheld the names of cookies that browsers may not send; if there are any, an injected `Cookie` is
-    ///     prepended to the browser's remaining cookies
+    /// @param dropsAuthorization whether to remove the `Authorization` header because it was meant for Carrel
+    /// @param droppedHeaders the names of other headers that are meant only for Carrel
+    /// @param identity additional headers that identify the user and the client
+    /// @param launchHeaders additional headers that were defined when the session was launched. They replace the
+    ///     browser's headers of the same names.
+    /// @param withheld the names of cookies to remove from the browser's requests. If this set is not empty, a
+    ///     `Cookie` in `launchHeaders` precedes the browser's remaining cookies instead of replacing them.
     public RequestRewrite(
             UrlMapping mapping,
             boolean dropsAuthorization,
@@ -126,7 +127,8 @@ public final class RequestRewrite {
         out.add(addedLines).add(REQUEST_ID).add(id).add(CRLF).add(CRLF);
     }
 
-    /// Writes the forwarded fields. Consecutive unchanged lines are copied in one operation.
+    /// Writes the header fields that the gateway passes on to the app. Consecutive unchanged lines are copied in
+    /// one operation.
     private void writeFields(RawRequest request, boolean uncompressed, ByteArrayBuilder out) {
         HeaderFields fields = request.fields();
         byte[] from = fields.bytes();

@@ -13,8 +13,8 @@ public final class ResponseRewrite {
     private static final byte[] UPGRADE = "Connection: Upgrade\r\nUpgrade: ".getBytes(ISO_8859_1);
     private static final byte[] LENGTH = "Content-Length: ".getBytes(ISO_8859_1);
 
-    /// The header that gives a page a unique origin, regardless of the host that serves it. Source: HTML Living
-    /// Standard, "Sandboxing".
+    /// The header that gives a page a unique web origin, regardless of the host that serves the page. Source: HTML
+    /// Living Standard, "Sandboxing".
     private static final byte[] SANDBOX =
             ("Content-Security-Policy: sandbox allow-scripts allow-forms allow-popups allow-popups-to-escape-sandbox"
                             + " allow-downloads allow-modals\r\n")
@@ -24,7 +24,7 @@ public final class ResponseRewrite {
     private final boolean sandboxed;
     private final Set<String> withheld;
 
-    /// @param sandboxed whether the app's pages must be isolated from the origin that serves them
+    /// @param sandboxed whether the app's pages must be isolated from the web origin that serves them
     /// @param withheld the names of cookies that browsers must never receive
     public ResponseRewrite(UrlMapping mapping, boolean sandboxed, Set<String> withheld) {
         this.mapping = mapping;

@@ -13,8 +13,8 @@ import java.util.Locale;
 public record UrlMapping(
         String prefix, boolean stripsPrefix, boolean ownOrigin, String scheme, String authority, boolean localhost) {
 
-    /// Returns whether the path is under the prefix. The prefix itself also counts, because RStudio sets its port
-    /// cookie with exactly that path.
+    /// Returns whether the path is under the session's URL prefix or equal to the prefix. The second case matters
+    /// because RStudio uses the bare prefix as the path of its port cookie.
     boolean isBelowPrefix(String path) {
         if (!path.startsWith(prefix)) return false;
         return path.length() == prefix.length() || "/?#".indexOf(path.charAt(prefix.length())) >= 0;
@@ -47,7 +47,8 @@ public record UrlMapping(
         return -1;
     }
 
-    /// Returns whether the authority is one that an app uses to refer to itself.
+    /// Returns whether the host and port in `target` refer to the app itself. An app may call itself `localhost` or
+    /// `127.0.0.1`, or use the same address as the browser.
     private boolean isOwn(String target) {
         if (target.equals(authority.toLowerCase(Locale.ROOT))) return true;
         if (target.indexOf('@') >= 0) return false;

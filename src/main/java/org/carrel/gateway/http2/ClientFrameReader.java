@@ -16,7 +16,7 @@ import io.netty.handler.codec.http2.Http2HeadersDecoder;
 import org.jspecify.annotations.Nullable;
 
 /// Splits a client's HTTP/2 byte stream into the preface and frames. It buffers at most one frame (16 KiB) and one
-/// header block. Netty's reader limits the block's length and its number of small CONTINUATION frames.
+/// header block. Netty limits how long a header block can be and how many small CONTINUATION frames the block can have.
 final class ClientFrameReader {
     /// The offset of the type in a frame header. Source: RFC 9113 4.1.
     private static final int TYPE_OFFSET = 3;
@@ -29,7 +29,7 @@ final class ClientFrameReader {
         reader = new DefaultHttp2FrameReader(decoder);
     }
 
-    /// @param in the received bytes, of which this method takes ownership
+    /// @param in the received bytes; this method takes ownership of the buffer
     /// @throws Http2Exception on a connection error, after which nothing more can be read
     void read(ChannelHandlerContext context, ByteBuf in, Http2FrameListener listener) throws Http2Exception {
         ByteBuf all =

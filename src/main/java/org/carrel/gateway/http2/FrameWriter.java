@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import org.carrel.gateway.http1.ByteArrayBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the frames of one HTTP/2 connection into buffers that each fill one TLS record, so that the responses of
-/// several streams are encrypted and sent together. Source: RFC 9113 4.1 and 6.
+/// Writes the frames of one HTTP/2 connection. The writer collects frames in a buffer that has the size of a TLS
+/// record, so that the responses of several streams are encrypted and sent together. Source: RFC 9113 4.1 and 6.
 final class FrameWriter {
     /// The largest frame payload that every client must accept.
     static final int PAYLOAD_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
@@ -20,8 +20,8 @@ final class FrameWriter {
     /// The maximum size of a TLS record. Source: RFC 8446 5.1.
     private static final int RECORD_BYTES = 16 * 1024;
 
-    /// An HPACK dynamic table size update to 0. Responses use no dynamic table, so the client's table size setting
-    /// is irrelevant. Source: RFC 7541 6.3.
+    /// The HPACK instruction that sets the size of the dynamic table to 0. Without a dynamic table for responses,
+    /// the gateway can ignore the client's table size setting. Source: RFC 7541 6.3.
     private static final byte NO_TABLE = 0x20;
 
     private final Channel channel;
@@ -30,7 +30,8 @@ final class FrameWriter {
     private @Nullable ByteBuf record;
     private boolean isTableDisabled;
 
-    /// @param wantsFlush called when data has been buffered, so that `writeToChannel` must be called later
+    /// @param wantsFlush called when the writer has buffered data. The callback must arrange a later call to
+    ///     `writeToChannel`.
     FrameWriter(Channel channel, Runnable wantsFlush) {
         this.channel = channel;
         this.wantsFlush = wantsFlush;

@@ -5,8 +5,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import org.jspecify.annotations.Nullable;
 
-/// Buffers the part of a request body that has been received but not consumed. Flow control limits the buffer to
-/// `WINDOW_BYTES`, or to 64 KiB before the first read. Source: RFC 9113 5.2 and 8.1.1.
+/// Buffers the part of a request body that has been received but not consumed. Flow control initially limits the buffer
+/// to 64 KiB. After the first call to `take`, the limit is `WINDOW_BYTES`. Source: RFC 9113 5.2 and 8.1.1.
 final class IncomingBody {
     /// The flow control window, which allows 5 MB per second at a round-trip time of 50 ms.
     private static final int WINDOW_BYTES = 256 * 1024;
@@ -34,7 +34,8 @@ final class IncomingBody {
         return declaredLength < 0 || (last ? received + more == declaredLength : received + more <= declaredLength);
     }
 
-    /// Buffers a copy of the data, so that many small frames do not retain their larger read buffers.
+    /// Buffers a copy of a frame's data. Without the copy, each small frame would keep a larger read buffer in
+    /// memory.
     void put(ByteBuf data, int counted) {
         window -= counted;
         received += data.readableBytes();

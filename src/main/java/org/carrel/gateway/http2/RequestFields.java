@@ -23,9 +23,10 @@ public final class RequestFields {
     /// The overhead that each field adds to the header list size. Source: RFC 9113 6.5.2.
     private static final int FIELD_OVERHEAD = 32;
 
-    /// A block may decompress to twice its size plus this allowance, which covers one reference to each table
-    /// entry. Without a limit, a small block that repeats a large entry could consume much memory. Source: RFC 7541
-    /// 7.3.
+    /// The extra bytes allowed when a header block is decompressed. The result may have twice the compressed size
+    /// plus this allowance. The allowance is enough for one reference to each entry of the HPACK table.
+    ///
+    /// Without a limit, a small block could consume much memory by repeating a large entry. Source: RFC 7541 7.3.
     private static final int TABLE_BYTES = 8 * 1024;
 
     private static final boolean[] NAME = new boolean[256];
@@ -59,8 +60,8 @@ public final class RequestFields {
         return maxHeaderListBytes;
     }
 
-    /// Returns a decoder that stores each block in this object. The headers that the decoder returns are always
-    /// empty.
+    /// Returns a decoder that stores the fields of each header block in this object. The decoder's own result is
+    /// always an empty `Http2Headers`.
     Http2HeadersDecoder decoder() {
         Http2Headers passing = new DefaultHttp2Headers(false, 2) {
             @Override
@@ -151,7 +152,7 @@ public final class RequestFields {
         return value;
     }
 
-    /// Returns the reason why the block is not a valid HTTP/2 request, if any.
+    /// If the decoded header block is not a valid HTTP/2 request, returns the reason.
     Optional<String> requestError() {
         if (fault != null || tooLong) return Optional.ofNullable(fault);
         if (isMethod("CONNECT")) return Optional.empty();

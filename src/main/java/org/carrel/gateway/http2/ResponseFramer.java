@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Converts an HTTP/1.1 response to frames on an HTTP/2 stream. Heads become header blocks, and chunk framing is
 /// removed from the body. Trailers are dropped, because browsers ignore them.
 public final class ResponseFramer implements ChunkTracker.Sink {
-    /// The maximum number of interim responses. Further ones are dropped, because flow control does not limit
-    /// headers.
+    /// The maximum number of interim (1xx) responses per request. Further interim responses are dropped. The limit
+    /// is needed because HTTP/2 flow control does not apply to headers.
     private static final int MAX_INTERIM_RESPONSES = 16;
 
     private final ServerStream stream;
@@ -28,8 +28,8 @@ public final class ResponseFramer implements ChunkTracker.Sink {
         this.headOnly = headOnly;
     }
 
-    /// @param bytes the next part of the response, in which a head must not be split; the caller keeps ownership of
-    ///     the buffer
+    /// @param bytes the next part of the response. A response head must not be split across calls. The caller keeps
+    ///     ownership of the buffer.
     public void write(ByteBuf bytes) throws BadMessageException {
         while (body == null && bytes.isReadable()) head(bytes);
         BodyFraming follows = body;

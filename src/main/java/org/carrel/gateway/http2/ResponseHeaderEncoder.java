@@ -10,10 +10,11 @@ import org.carrel.gateway.http1.RawResponse;
 
 /// Encodes an HTTP/1.1 response head as an HPACK header block. One event loop reuses the same instance.
 ///
-/// Fields are encoded as literals without indexing, so that sessions that share a connection cannot infer each other's
-/// fields from the compressed length. Source: RFC 7541 5 and 6.2.2, and 7.1 for the attack.
+/// Fields are encoded as literals without indexing. Several sessions can share a connection. With indexing, one session
+/// could infer another session's headers from the compressed length. Source: RFC 7541 5 and 6.2.2, and 7.1 for the
+/// attack.
 public final class ResponseHeaderEncoder {
-    /// The number of fields that the gateway may add to the maximum that an app may send.
+    /// The number of header fields that the gateway may add to a response, on top of the app's limit.
     private static final int ADDED_FIELDS = 8;
 
     private static final char STATUS_200 = 0x88;
@@ -42,7 +43,8 @@ public final class ResponseHeaderEncoder {
         return response;
     }
 
-    /// Encodes the head that was read last. The result is valid until the next call.
+    /// Encodes the response head from the latest call to `read`. The next call to this method overwrites the
+    /// result.
     ByteArrayBuilder block() {
         block.clear();
         if (response.status() == 200) block.add(STATUS_200);

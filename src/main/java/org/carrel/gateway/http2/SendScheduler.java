@@ -5,11 +5,12 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Shares an HTTP/2 connection among its streams. While the connection's window and socket have space, streams send
-/// immediately. Otherwise they send one frame each in round-robin order, so that a download does not block a small
-/// response. Priorities are ignored.
+/// Shares an HTTP/2 connection among its streams. While the flow control window and the socket have space, streams send
+/// immediately. Otherwise the streams take turns and send one frame each, so that a download does not block a small
+/// response. Stream priorities are ignored.
 final class SendScheduler {
-    /// The total amount of buffered data above which the streams stop accepting more.
+    /// The limit on unsent data across all streams of the connection. Above this limit, the streams stop accepting
+    /// data.
     private static final int MAX_BUFFERED_BYTES = 512 * 1024;
 
     /// A stream that has buffered data to send.
@@ -25,7 +26,8 @@ final class SendScheduler {
     private long window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
     private long bufferedBytes;
 
-    /// @param wantsFlush called when there is work for a later call of `sendQueued`
+    /// @param wantsFlush called when streams are waiting to send. The callback must arrange a later call to
+    ///     `sendQueued`.
     SendScheduler(Channel channel, Runnable wantsFlush) {
         this.channel = channel;
         this.wantsFlush = wantsFlush;

@@ -25,23 +25,27 @@ import java.util.Optional;
 
 /// The server end of one HTTP/2 connection. It tracks the open streams and dispatches frames to them.
 ///
-/// A graceful shutdown has two steps. `announceShutdown` sends GOAWAY and PING. When the PING is acknowledged or
-/// `stopAccepting` is called, a second GOAWAY is sent and new streams are refused.
+/// A graceful shutdown has two steps. First, `announceShutdown` sends GOAWAY and PING. Then `stopAccepting` sends a
+/// second GOAWAY and refuses new streams. The client's reply to the PING triggers the second step automatically.
 ///
-/// A client may have `MAX_STREAMS` concurrent streams. Frames that cause work but no response are limited to a burst of
-/// `MAX_OVERHEAD_FRAMES`, plus `OVERHEAD_FRAMES_PER_SECOND` each second. Source: RFC 9113 5.1, 6.8 and 10.5.
+/// A client may have `MAX_STREAMS` concurrent streams. Overhead frames, such as pings, cause work but no HTTP response.
+/// A client may send a burst of `MAX_OVERHEAD_FRAMES`, and then `OVERHEAD_FRAMES_PER_SECOND`. Source: RFC 9113 5.1, 6.8
+/// and 10.5.
 public final class ServerConnection {
     public static final int MAX_STREAMS = 128;
 
-    /// The burst limit for resets by either endpoint, refusals, settings, pings and empty DATA frames. It must be
-    /// generous, because a browser resets all of a page's streams when the user leaves the page.
+    /// The maximum burst of frames that cause work but no HTTP response. Stream resets by either side, refused
+    /// requests, settings, pings and empty DATA frames all count.
+    ///
+    /// The limit must be generous, because a browser resets all of a page's streams when the user leaves the page.
     public static final int MAX_OVERHEAD_FRAMES = 1000;
 
     private static final int OVERHEAD_FRAMES_PER_SECOND = 50;
     private static final long NANOS_PER_OVERHEAD_FRAME = 1_000_000_000 / OVERHEAD_FRAMES_PER_SECOND;
 
-    /// The connection's receive window. It is replenished when bytes arrive, not when they are consumed, so that a
-    /// stalled upload does not block others. The streams' own windows limit the buffered data.
+    /// The flow control window for all data that the connection receives. The server replenishes this window as
+    /// soon as bytes arrive, so that one stalled upload does not block other uploads. Each stream has a separate
+    /// window, which limits the stream's buffered data.
     private static final int RECEIVE_WINDOW = 4 * 1024 * 1024;
 
     private static final long SHUTDOWN_PING = 0x676f61776179L;
@@ -78,8 +82,8 @@ public final class ServerConnection {
     private boolean ending;
     private boolean accepting = true;
 
-    /// Creates the connection and writes its SETTINGS frame. WebSockets over HTTP/2 (RFC 8441) are not advertised,
-    /// so browsers open them over HTTP/1.1.
+    /// Creates the connection and writes its SETTINGS frame. The frame does not advertise WebSockets over HTTP/2
+    /// (RFC 8441), so browsers use HTTP/1.1 for WebSockets.
     public ServerConnection(Channel channel, Owner owner, int maxHeadBytes, int maxFields) {
         this.owner = owner;
         this.fields = new RequestFields(maxHeadBytes, maxFields);
@@ -91,13 +95,13 @@ public final class ServerConnection {
         out.windowUpdate(0, RECEIVE_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
 
-    /// @param in the received bytes, of which this method takes ownership
+    /// @param in the received bytes; this method takes ownership of the buffer
     /// @throws Http2Exception on a connection error, after which the caller must call `fail`
     public void read(ChannelHandlerContext context, ByteBuf in) throws Http2Exception {
         reader.read(context, in, frames);
     }
 
-    /// Writes everything that may be sent now to the channel.
+    /// Writes pending frames to the channel, as far as flow control and the socket allow.
     public void writeToChannel() {
         scheduler.sendQueued();
         out.writeToChannel();
@@ -314,7 +318,8 @@ public final class ServerConnection {
             out.ping(content, true);
         }
 
-        /// The acknowledgment arrives after every stream that the client opened before it received the GOAWAY.
+        /// Stops accepting streams when the client acknowledges the shutdown PING. That PING followed a GOAWAY
+        /// frame, so the client has stopped opening streams, and all of its earlier streams have arrived.
         @Override
         public void onPingAckRead(ChannelHandlerContext context, long content) {
             if (ending && content == SHUTDOWN_PING) stopAccepting();

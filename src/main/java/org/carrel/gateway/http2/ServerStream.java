@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One HTTP/2 stream, which receives a request body and sends a response under flow control.
 ///
-/// Data that cannot be sent yet is buffered. The stream becomes unwritable when it buffers more than `HIGH_WATER_MARK`,
-/// or when the connection's total buffer is full. After the stream is closed, all operations are ignored.
+/// The stream buffers data that it cannot send yet. If this buffer exceeds `HIGH_WATER_MARK`, or the connection's
+/// streams together buffer too much, the stream becomes unwritable. A closed stream ignores all operations.
 public final class ServerStream implements SendScheduler.Sender {
-    /// The buffer size above which the stream is unwritable. It must exceed a full read from an app (64 KiB), or
-    /// every read would pause and resume reading.
+    /// The buffer size above which the stream is unwritable. This size must exceed a full read from an app (64
+    /// KiB). Otherwise the gateway would pause and resume after every read.
     private static final int HIGH_WATER_MARK = 96 * 1024;
 
     private static final int LOW_WATER_MARK = 32 * 1024;
@@ -33,7 +33,7 @@ public final class ServerStream implements SendScheduler.Sender {
     interface Table {
         void sendReset(int stream, Http2Error reason);
 
-        /// The response is complete, so the rest of the request is not needed.
+        /// Discards the rest of a request body after the response is complete.
         void discardUpload(int stream);
 
         /// Resets the stream because of a client error.
@@ -76,7 +76,8 @@ public final class ServerStream implements SendScheduler.Sender {
         listener = answerer;
     }
 
-    /// Records that the request was rejected with an error that would close an HTTP/1.1 connection.
+    /// Counts a rejected request toward the connection's rate limit. Call this method for errors that would close
+    /// an HTTP/1.1 connection.
     public void refused() {
         table.refused();
     }
@@ -86,8 +87,8 @@ public final class ServerStream implements SendScheduler.Sender {
         return requestEnded;
     }
 
-    /// Sets the expected body length. A body of a different length resets the stream before any excess byte is
-    /// delivered.
+    /// Sets the expected length of the request body. If the actual length differs, the stream is reset. Excess
+    /// bytes are never delivered.
     /// @param length the declared content length, or -1 if there is none
     public void expectLength(long length) {
         if (incoming != null) incoming.setDeclaredLength(length);

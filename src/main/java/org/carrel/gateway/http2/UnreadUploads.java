@@ -5,10 +5,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
-/// Streams whose response is complete while the client is still uploading. RFC 9113, section 8.1, allows the server to
-/// reset them at once, but curl 7.88 then drops the response. So the upload is discarded for a short time first.
+/// Tracks the HTTP/2 streams whose response is complete while the client is still uploading.
+///
+/// RFC 9113, section 8.1, allows the server to reset such a stream at once, but curl 7.88 then drops the response. The
+/// server therefore delays the reset briefly, and discards the data that arrives in the meantime.
 final class UnreadUploads {
-    /// Browsers show the response only when the upload has ended, so a small upload is allowed to finish.
+    /// The number of additional bytes that a client may upload after the response is complete. This lets a small
+    /// upload finish. Browsers show the response only after the upload has ended.
     private static final int MAX_DISCARDED_BYTES = 8 * 1024 * 1024;
 
     private static final long RESET_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -28,7 +28,8 @@ public final class ControlSocket implements AutoCloseable {
     /// The timeout for a client's request. On an overloaded machine, a newly started process can take many seconds
     /// between connecting and sending.
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
-    /// The time that a new process has to become ready. After that, it must request the hot restart again.
+    /// The time that the new process has to become ready during a hot restart. After a timeout, the new process
+    /// must request the hot restart again.
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
 
     private static final int[] OUTPUTS = {1, 2};
@@ -60,7 +61,8 @@ public final class ControlSocket implements AutoCloseable {
     }
 
     /// @param path the socket's path, in a directory that only this process's user and root can write
-    /// @param successors receives one successor at a time, and must take ownership of it without blocking
+    /// @param successors called when a new process is ready to take over, for one process at a time. The callback
+    ///     takes ownership of the `Successor` and must not block.
     public static ControlSocket open(Path path, Me identity, Listeners listeners, Consumer<Successor> successors)
             throws IOException {
         PacketSocket socket = PacketSocket.listen(path);

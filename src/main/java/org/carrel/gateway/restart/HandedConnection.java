@@ -5,9 +5,8 @@ import java.util.List;
 import org.carrel.gateway.restart.HandoverMessage.Handed;
 import org.carrel.gateway.restart.PacketSocket.Packet;
 
-/// An open connection that is being handed from one gateway process to another, consisting of its state and its
-/// sockets.
-/// @param files the sockets' descriptors, as many as `state` specifies; the holder of this record owns them
+/// The state and the sockets of an open connection that one gateway process hands to another.
+/// @param files the sockets' descriptors, whose count must equal `state.files()`. The holder of this record owns them.
 public record HandedConnection(Handed state, List<Integer> files) {
     public HandedConnection {
         files = List.copyOf(files);
@@ -31,7 +30,8 @@ public record HandedConnection(Handed state, List<Integer> files) {
         return files.stream().mapToInt(file -> file).toArray();
     }
 
-    /// Closes this process's descriptors. The connection stays open only if the other process also holds it.
+    /// Closes this process's descriptors for the connection. The connection stays open only if another gateway
+    /// process also has descriptors for it.
     public void drop() {
         files.forEach(SystemCalls::close);
     }

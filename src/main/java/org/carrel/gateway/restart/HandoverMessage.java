@@ -24,17 +24,16 @@ import org.carrel.gateway.websocket.FrameTracker;
 import org.carrel.session.access.AccessRequest.Traffic;
 import org.jspecify.annotations.Nullable;
 
-/// The messages that two Carrel processes exchange during a hot restart. Each packet contains the message type, a space
-/// and JSON. Unknown fields are ignored, so that different versions can interoperate. An incompatible change requires a
-/// new protocol number.
+/// The messages between the old and the new Carrel process during a hot restart. Each packet contains the message type,
+/// a space and JSON. Unknown fields are ignored, so that different versions can interoperate. An incompatible change
+/// requires a new `PROTOCOL` number.
 ///
-/// 1. The successor sends `Ask`.
-/// 2. The predecessor sends `Place` with its standard output, standard error and listening sockets.
-/// 3. The successor sends `Ready`.
-/// 4. The predecessor sends its connections and then `Yours`. `Kept` carries a client's socket, and `Relayed` carries a
-/// client's and a session's socket.
-/// 5. The successor sends `Took`.
-/// 6. The predecessor sends `Kept`, `Relayed` and `Busy` until it has no connections left.
+/// 1. The new process sends `Ask`.
+/// 2. The old process sends `Place` with its standard output, standard error and listening sockets.
+/// 3. The new process sends `Ready`.
+/// 4. The old process sends its connections as `Kept` and `Relayed`, and then sends `Yours`.
+/// 5. The new process sends `Took`.
+/// 6. The old process sends `Kept`, `Relayed` and `Busy` until it has no connections left.
 @RequiredFields
 public sealed interface HandoverMessage {
     int PROTOCOL = 1;
@@ -43,8 +42,8 @@ public sealed interface HandoverMessage {
     record Who() implements HandoverMessage {}
 
     /// Describes the running process.
-    /// @param uid the user that started the process; 0 means that it has a privileged starter, whichever user it
-    ///     now runs as
+    /// @param uid the user that started the process. If this is 0 (root), the process has a privileged starter and
+    ///     may now run as another user.
     /// @param words the command-line arguments, without secrets
     /// @param environment the environment variables that hold settings, without secrets
     record Me(long pid, int uid, String version, List<String> words, String directory, Map<String, String> environment)
@@ -56,21 +55,21 @@ public sealed interface HandoverMessage {
     }
 
     /// Requests a hot restart.
-    /// @param takesDoor whether the successor also takes over the peer port's socket; versions that omit this field
-    ///     open their own
+    /// @param takesDoor whether the new process also takes over the peer port's socket. A Carrel version that omits
+    ///     this field opens the peer port itself.
     record Ask(int protocol, long pid, String version, boolean takesDoor) implements HandoverMessage {}
 
     /// Accepts a hot restart and carries the listening sockets.
-    /// @param uid the user that started the predecessor
+    /// @param uid the user that started the old process
     record Place(long pid, int uid, String version) implements HandoverMessage {}
 
-    /// Rejects a request, in place of any other response. The predecessor keeps running.
+    /// Rejects a request. The old process can send this message instead of any response, and then keeps running.
     record Refused(String why) implements HandoverMessage {}
 
     record Ready() implements HandoverMessage {}
 
-    /// Tells the successor to take over.
-    /// @param busy the number of connections that stay with the predecessor until they end
+    /// Tells the new process to take over.
+    /// @param busy the number of connections that the old process keeps serving until they end
     record Yours(int busy) implements HandoverMessage {
         public Yours {
             require(busy >= 0, "invalid hot restart message: the number of busy connections must not be negative");
@@ -79,7 +78,7 @@ public sealed interface HandoverMessage {
 
     record Took() implements HandoverMessage {}
 
-    /// Lists all connections that the predecessor still has.
+    /// Lists all connections that the old process still has.
     record Busy(List<Use> uses) implements HandoverMessage {
         public Busy {
             uses = List.copyOf(uses);
@@ -98,8 +97,8 @@ public sealed interface HandoverMessage {
         int files();
     }
 
-    /// Hands over an HTTP connection between two requests.
-    /// @param early the bytes of the next request that have already been read
+    /// Hands over an HTTP connection that is between two requests. The message carries the client's socket.
+    /// @param early the part of the next request that has already been read
     record Kept(byte[] early) implements Handed {
         @Override
         public int files() {
@@ -107,7 +106,8 @@ public sealed interface HandoverMessage {
         }
     }
 
-    /// Hands over a connection that has switched from HTTP to another protocol.
+    /// Hands over a connection that has switched from HTTP to another protocol. The message carries the client's
+    /// socket and the session's socket.
     /// @param talk the WebSocket state, or null if bytes are relayed without inspection
     record Relayed(Holder holder, @Nullable Talk talk) implements Handed {
         @Override
@@ -124,7 +124,7 @@ public sealed interface HandoverMessage {
     record Talk(String query, boolean extended, FrameTracker.State up, FrameTracker.State down) {}
 
     /// The user and session of a connection, with enough detail to authorize the connection again.
-    /// @param claim the value with which the credential's validity is checked again
+    /// @param claim a value that lets the new process check whether the user's credential is still valid
     record Holder(
             String session,
             String user,

@@ -47,7 +47,8 @@ public final class PacketSocket implements AutoCloseable {
     private static final int MSG_TRUNCATED = 0x08 | 0x20;
     private static final short POLLIN = 1;
     private static final int CONTROL_HEAD = 16;
-    /// How often sending is retried while too many descriptors are in flight, until the receiver has taken some.
+    /// The maximum number of retries for sending a packet. If too many file descriptors are in transit, sending
+    /// fails until the receiver has taken some.
     private static final int MAX_SEND_RETRIES = 200;
 
     private final int descriptor;
@@ -269,8 +270,8 @@ public final class PacketSocket implements AutoCloseable {
         return closed;
     }
 
-    /// Ends one use of the socket. Only the last user closes the descriptor, because the kernel can then reuse its
-    /// number.
+    /// Ends one operation on the socket. After `close`, the descriptor stays open until the last operation ends.
+    /// Otherwise the kernel could reassign the descriptor's number while an operation still uses that number.
     private synchronized void release() {
         users--;
         if (closed && users == 0) SystemCalls.close(descriptor);

@@ -22,14 +22,15 @@ import org.carrel.gateway.restart.HandoverMessage.Who;
 import org.carrel.gateway.restart.HandoverMessage.Yours;
 import org.carrel.gateway.restart.PacketSocket.Packet;
 
-/// The connection to the old Carrel process during a hot restart. That process runs as the same user or as root, but
-/// its messages are validated because it may be a different version.
+/// The connection to the old Carrel process during a hot restart. The old process runs as this process's user or as
+/// root. Its messages are still validated, because it may be a different version of Carrel.
 public final class Predecessor implements AutoCloseable {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
-    /// The timeout for the handover, which allows the predecessor to finish short requests first.
+    /// The timeout for receiving connections from the old process. It is long enough for the old process to finish
+    /// short requests first.
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(60);
-    /// The timeout for later messages. It is long because the predecessor sends a message only when something
-    /// changes.
+    /// The timeout for messages from the old process after the takeover. The timeout is long, because the old
+    /// process sends a message only when its remaining connections change.
     private static final Duration IDLE_TIMEOUT = Duration.ofDays(2);
 
     private static final int OUTPUTS = 2;
@@ -72,10 +73,10 @@ public final class Predecessor implements AutoCloseable {
         }
     }
 
-    /// Requests a hot restart and receives the listening sockets. The predecessor still accepts connections at this
-    /// point.
-    /// @return empty if no process is running
-    /// @throws RefusedException if the running process refuses
+    /// Requests a hot restart and receives the old process's listening sockets. The old process keeps accepting
+    /// connections until `receive` is called.
+    /// @return empty if no old process is running
+    /// @throws RefusedException if the old process refuses
     public static Optional<Predecessor> requestHandover(Path path, String version) throws IOException {
         // Encode the request before connecting, because a new process's first JSON call can take seconds on a busy
         // machine.
@@ -148,13 +149,13 @@ public final class Predecessor implements AutoCloseable {
         return listeners;
     }
 
-    /// Reports that this process is ready. The predecessor then stops accepting connections and hands over its open
-    /// ones.
-    /// @param handedConnections receives the connections, even if the handover later fails
-    /// @return the number of connections that stay with the predecessor
-    /// @throws RefusedException if the predecessor keeps running instead
-    /// @throws EOFException if the predecessor died, in which case this process can take over with the connections
-    ///     received so far
+    /// Reports that this process is ready, and receives the old process's open connections. The old process stops
+    /// accepting new connections.
+    /// @param handedConnections collects the received connections, even if the handover later fails
+    /// @return the number of connections that stay with the old process
+    /// @throws RefusedException if the old process cancels the handover and keeps running
+    /// @throws EOFException if the old process died. This process can then take over with the connections received
+    ///     so far.
     public int receive(List<HandedConnection> handedConnections) throws IOException {
         sendReady();
         while (true) {
@@ -178,7 +179,8 @@ public final class Predecessor implements AutoCloseable {
         }
     }
 
-    /// Confirms the takeover. It is harmless if the predecessor has already exited.
+    /// Tells the old process that this process has taken over. If the old process has already exited, nothing
+    /// happens.
     public void confirmTakeover() {
         try {
             socket.send(HandoverMessage.text(new Took()));
@@ -195,8 +197,9 @@ public final class Predecessor implements AutoCloseable {
         outputs.forEach(SystemCalls::close);
     }
 
-    /// Receives further connections until the predecessor has none left.
-    /// @param uses receives the connections that the predecessor still has, and finally an empty list
+    /// After the takeover, receives connections from the old process until that process has none left.
+    /// @param uses called with each updated list of the old process's remaining connections. The last list is
+    ///     empty.
     public void receiveRemaining(Consumer<HandedConnection> handedConnections, Consumer<List<Use>> uses) {
         try {
             while (true) {

@@ -56,8 +56,8 @@ enum SystemCalls {
         this.signature = FunctionDescriptor.of(returns(function), arguments);
     }
 
-    /// Links the function on first use. The JVM generates code for each signature, and most functions are needed
-    /// only during an upgrade.
+    /// Returns the handle of the C function, which is linked on first use. Linking is deferred because it makes the
+    /// JVM generate code for each signature, and only an upgrade needs most of the functions.
     private synchronized MethodHandle handle() {
         if (handle == null) handle = link();
         return handle;

@@ -80,7 +80,7 @@ public final class ListenerCertificate implements AutoCloseable {
         return inUse.pair.expiresAt();
     }
 
-    /// Returns a message if the changed files could not be loaded, or if the current certificate expires within two
+    /// Returns a warning if the latest certificate reload failed, or if the current certificate expires within two
     /// weeks.
     public Optional<String> problem() {
         String reason = reloadError;
@@ -100,8 +100,8 @@ public final class ListenerCertificate implements AutoCloseable {
         }
     }
 
-    /// Reloads the files once they are the same in two consecutive polls, because the certificate and the key are
-    /// not replaced at the same moment.
+    /// Reloads the certificate and key files if they have changed. The two files are not replaced at the same
+    /// moment, so the reload waits until both have stayed unchanged for one poll interval.
     private void poll() {
         List<Optional<FileStamp>> now = stamps();
         boolean settled = now.equals(lastStamps);
@@ -116,7 +116,7 @@ public final class ListenerCertificate implements AutoCloseable {
             reloadError = unusable.getMessage();
             log.error(
                     "could not reload the TLS certificate, so the current"
-                            + " certificate stays in use expires={} why=\"{}\"",
+                            + " certificate stays in use expires={} reason=\"{}\"",
                     inUse.pair.expiresAt(),
                     reloadError);
         }

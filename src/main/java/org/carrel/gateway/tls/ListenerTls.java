@@ -34,8 +34,8 @@ public final class ListenerTls {
         return tls != null && ApplicationProtocolNames.HTTP_2.equals(tls.applicationProtocol());
     }
 
-    /// Returns whether the connection has no TLS state or buffered bytes, so that another process can continue with
-    /// its socket alone.
+    /// Returns whether another process could continue this connection with only the socket. This requires a
+    /// connection without TLS state and without buffered bytes.
     public static boolean isTransferable(Channel channel) {
         TlsDetector undecided = channel.pipeline().get(TlsDetector.class);
         return !isEncrypted(channel) && (undecided == null || undecided.isEmpty());

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 
-/// Builds the listener's TLS context. It uses BoringSSL if the native library loads and supports the key type, and the
-/// JDK otherwise (docs/adr/0055).
+/// Builds the listener's TLS context. If the native BoringSSL library loads and supports the key type, the context uses
+/// BoringSSL. Otherwise it uses the JDK's implementation (docs/adr/0055).
 final class ServerTlsContexts {
     private static final Set<String> NATIVE_KEYS = Set.of("RSA", "EC");
     /// How long a TLS session can be resumed. This matches the JDK's default, whereas Netty's is five minutes.

@@ -1,7 +1,7 @@
 package org.carrel.gateway.websocket;
 
-/// Thrown when a WebSocket frame violates the protocol or a limit. The exception has no stack trace, because untrusted
-/// clients can trigger it.
+/// Thrown when a WebSocket frame violates the protocol or a limit. Untrusted clients can trigger this exception, so it
+/// avoids the cost of a stack trace.
 public final class FrameException extends Exception {
     public static final int PROTOCOL_ERROR = 1002;
     public static final int TOO_BIG = 1009;

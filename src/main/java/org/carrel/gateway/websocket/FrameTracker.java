@@ -6,11 +6,13 @@ import io.netty.buffer.ByteBuf;
 import java.util.OptionalInt;
 
 /// Validates the WebSocket frames in one direction without copying or changing them. Frames may be split across
-/// buffers.
+/// buffers. The rules are:
 ///
-/// Frames must be masked if and only if they come from a client. Lengths must use the shortest encoding, and fragments
-/// must be in order. Control frames must be unfragmented and have at most 125 bytes. Reserved opcodes and bits are
-/// rejected, except for RSV1 if an extension was negotiated.
+/// - A client's frames must be masked, and a server's frames must not be.
+/// - Lengths must use the shortest encoding.
+/// - Fragments must be in order.
+/// - Control frames must be unfragmented and have at most 125 bytes.
+/// - Reserved opcodes and bits must not be used, except that a negotiated extension allows RSV1.
 public final class FrameTracker {
     private enum FramePart {
         FIRST,
@@ -48,7 +50,7 @@ public final class FrameTracker {
         this(fromClient, extended, maxPayloadBytes, OptionalInt.empty());
     }
 
-    /// @param markerByte the first byte of the messages to count, or empty to count all messages
+    /// @param markerByte if present, `advance` counts only the messages that start with this byte
     public FrameTracker(boolean fromClient, boolean extended, long maxPayloadBytes, OptionalInt markerByte) {
         this.masked = fromClient;
         this.extended = extended;
@@ -58,8 +60,8 @@ public final class FrameTracker {
 
     /// A snapshot from which another tracker can resume.
     /// @param at the next expected part of a frame
-    /// @param length the number of remaining payload bytes, or the part of the length field that has been read so
-    ///     far
+    /// @param length the number of payload bytes left in the frame. While the frame's length field is incomplete,
+    ///     this is the value read so far.
     public record State(
             String at,
             int opcode,
@@ -117,8 +119,8 @@ public final class FrameTracker {
         counts = state.counts();
     }
 
-    /// Validates the bytes, and returns how many of them are payload of counted messages. Control frames are never
-    /// counted.
+    /// Validates the bytes, and returns how many of them are message payload. If `markerByte` is set, only messages
+    /// that start with that byte count. Control frames never count.
     public long advance(ByteBuf in, int from, int to) throws FrameException {
         long before = dataBytes;
         int i = from;

@@ -19,23 +19,27 @@ import org.carrel.launch.ContainerSpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies containers' output from the engine to the sessions' log files. There is no background task; a log is updated
-/// just before it is read. The file's modification time is set to the time of its last line, so that Carrel can resume
-/// copying after a restart. Source: Engine API v1.41, "Get container logs", with frames as in "Attach to a container",
-/// "Stream format".
+/// Copies containers' output from the container engine to the sessions' log files. There is no background task; a log
+/// is updated just before it is read.
+///
+/// A log file's modification time is set to the timestamp of its last line. When Carrel restarts, it resumes copying
+/// from that time.
+///
+/// Source: Engine API v1.41, "Get container logs", with frames as in "Attach to a container", "Stream format".
 final class ContainerLogs {
     private static final Logger log = LoggerFactory.getLogger(ContainerLogs.class);
     private static final int MAX_FRAME_BYTES = 1 << 20;
-    /// The stream on which the engine reports that it cannot read the log, for example after the disk was full.
-    /// These frames have no timestamp.
+    /// The stream number of log frames that contain an error from the engine instead of container output. The
+    /// engine sends such a frame if it cannot read the log, for example after the disk was full. These frames have
+    /// no timestamp.
     private static final int ENGINE_ERROR_STREAM = 3;
 
-    /// The position up to which a log has been copied.
-    /// @param last the timestamp of the last frame. Several frames can share a timestamp, such as the parts of a
-    ///     long line
-    /// @param frames the number of copied frames with that timestamp
-    /// @param isBroken whether the engine's read error has been copied. The engine repeats the error in every
-    ///     response
+    /// The position up to which a container's log has been copied.
+    /// @param last the timestamp of the last copied frame
+    /// @param frames how many copied frames have the timestamp `last`. For example, the parts of a long line share
+    ///     a timestamp.
+    /// @param isBroken whether the log file already contains the engine's message that the log is unreadable. The
+    ///     engine repeats that message in every response.
     private record Cursor(Instant last, long frames, boolean isBroken) {
         Cursor with(Instant at) {
             return new Cursor(at, at.equals(last) ? frames + 1 : 1, isBroken);

@@ -32,10 +32,12 @@ import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs sessions in containers of the local Docker Engine (docs/adr/0033). A session has the same directories as any
-/// other session, mounted at the same paths in the container. It therefore listens on its Unix socket, and no port is
-/// published. The engine's list of containers with Carrel's labels is the launcher's only state, and it survives a
-/// restart of Carrel.
+/// Runs sessions in containers of the local Docker Engine (docs/adr/0033).
+///
+/// The session's usual directories, including its socket directory, are mounted at the same paths in the container. The
+/// gateway can therefore reach the session's Unix socket, and the container needs no published port.
+///
+/// The launcher stores no state of its own. It finds its containers by their labels, even after Carrel restarts.
 public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppImages {
     static final String NAME = "docker";
 
@@ -54,13 +56,14 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     /// The first API version in which read-only mounts are recursive. Source: Engine API, "Version history", v1.44.
     private static final Version RECURSIVE_READ_ONLY_VERSION = Version.parse("1.44");
 
-    /// A wrapper script that sets the umask to 007, as for all sessions, so that only the user and the gateway can
-    /// access the socket.
+    /// A wrapper script that sets the usual session umask of 007. With this umask, only the session's user and the
+    /// gateway can access the session's socket.
     private static final String UMASK_SCRIPT = """
             umask 7; exec {$ARGV[0]} @ARGV; print STDERR "the program $ARGV[0] was not found in the image or is not executable\n"; exit 127""";
 
-    /// A wrapper script for personal system accounts, whose files must not be group-writable. A detached process
-    /// makes only the socket accessible to the gateway.
+    /// A wrapper script for sessions that run under a personal system account. The files of such an account must
+    /// not be group-writable, but the gateway needs group access to the session's socket. A detached process
+    /// therefore changes the mode of the socket alone.
     private static final String SHARE_SOCKET_SCRIPT = """
             umask 18; my $socket=shift; my $one=fork();
             if(defined $one && !$one){ fork() and exit; for(1..3000){ if(-S $socket){ chmod 0775,$socket; last } select undef,undef,undef,0.2 } exit }
@@ -229,8 +232,8 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                 spec.gpus());
     }
 
-    /// Warns if file systems that are mounted inside a read-only volume stay writable. The user's normal file
-    /// permissions still apply to them.
+    /// Logs a warning if a read-only volume contains nested mounts that the engine leaves writable. Normal file
+    /// permissions still apply to those mounts.
     private void warnAboutWritableSubmounts(Mount mount) throws IOException {
         List<String> below = MountPoints.below(mount.source());
         if (below.isEmpty()) return;
@@ -244,8 +247,8 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                 below);
     }
 
-    /// Resolves symbolic links. A session therefore keeps its release even if a link such as `current` is changed
-    /// later.
+    /// Resolves the symbolic links in a mount source. If a link such as `current` later points to a new release of
+    /// the app, a running session keeps its original release.
     private static String realPath(String path) {
         try {
             return Path.of(path).toRealPath().toString();
@@ -278,7 +281,8 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         return perl.get();
     }
 
-    /// Returns the directory that identifies this Carrel instance, because several instances may share an engine.
+    /// Returns the parent of all session directories. Several Carrel instances may share a container engine, and
+    /// this path identifies the containers of this instance.
     private String instanceDirectory() {
         return String.valueOf(
                 host.directory(new SessionId("a".repeat(SessionId.LENGTH))).getParent());
@@ -317,7 +321,8 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         }
     }
 
-    /// The container sees the new content, because the directory is mounted and not the individual file.
+    /// The container sees the replaced file, because the container mounts the whole session directory instead of
+    /// individual files.
     @Override
     public void replaceFile(SessionId id, String name, String text) throws IOException {
         host.replaceFile(id, name, text);
@@ -333,7 +338,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         return host.sockets(id);
     }
 
-    /// Copies new output from the engine to the log before returning its path.
+    /// Copies the container's new output to the log file, and returns the file's path.
     @Override
     public Path log(SessionId id) {
         Path file = host.log(id);
@@ -405,8 +410,8 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         return container.path("Labels").path(name).asText();
     }
 
-    /// The result includes containers whose start was interrupted. Once they have a handle, they are detected as
-    /// ended and removed.
+    /// The result includes containers that were created but never started. Carrel later sees from their status that
+    /// they are not running, and removes them.
     @Override
     public List<Found> scan() throws IOException {
         invalidateList();

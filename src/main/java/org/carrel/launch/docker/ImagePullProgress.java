@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Estimates the progress of an image pull from the engine's messages about its layers. The engine lists all layers
-/// first but reports their sizes only later, so all layers have the same weight. The download counts for 90% of a layer
-/// and the extraction for 10%. Source: Engine API v1.41, "Create an image". The status strings come from moby's
-/// `distribution` package.
+/// Estimates the progress of an image pull from the container engine's messages about the image's layers.
+///
+/// The layers' sizes are unknown at first, so all layers have the same weight. Within a layer, the download counts for
+/// 90% and the extraction for 10%.
+///
+/// Source: Engine API v1.41, "Create an image". The status strings come from moby's `distribution` package.
 final class ImagePullProgress {
     private static final double DOWNLOAD_WEIGHT = 0.9;
 

@@ -15,14 +15,16 @@ import org.carrel.launch.ContainerSpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads `/etc/passwd` and `/etc/group` from images, so that a session's user can be added to them. The engine can read
-/// files only from containers. A temporary container is therefore created for each image and is removed without being
-/// started.
+/// Reads `/etc/passwd` and `/etc/group` from container images, so that a session's user can be added to these files.
+///
+/// The container engine can read files from a container, but not from an image. This class therefore creates a
+/// temporary container for each image, and never starts that container.
 final class ImageUsers {
     private static final Logger log = LoggerFactory.getLogger(ImageUsers.class);
     /// The maximum number of cached images. The cache is cleared when it is full.
     private static final int MAX_CACHED_IMAGES = 1_000;
-    /// The maximum file size, which leaves room for one more line within the limit for a session's startup files.
+    /// The maximum size of an image's `passwd` or `group` file. Carrel adds one line, and the result must still fit
+    /// the size limit for a session's startup files.
     private static final int MAX_FILE_BYTES = 60 << 10;
     /// The uid of the temporary container. It must be in the range for sessions, or `ContainerEngineProxy` would
     /// reject the request.
@@ -43,8 +45,8 @@ final class ImageUsers {
 
     /// @param image the image ID
     /// @param instanceDirectory the directory that identifies this Carrel instance; see `ContainerSpec`
-    /// @return the contents by file name. The map is empty if the files cannot be read, in which case the user has
-    ///     no name in the container
+    /// @return the contents of `passwd` and `group`, by file name. If the files cannot be read, the map is empty,
+    ///     and the session's user has no name in the container.
     Map<String, String> of(String image, String instanceDirectory) {
         Map<String, String> before = cache.get(image);
         if (before != null) return before;
@@ -56,7 +58,7 @@ final class ImageUsers {
         } catch (IOException e) {
             log.warn(
                     "could not read the image's users and groups, so containers of this image"
-                            + " will show numeric uids instead of user names image={} because={}",
+                            + " will show numeric uids instead of user names image={} reason={}",
                     image,
                     e.toString());
             return Map.of();
@@ -64,7 +66,8 @@ final class ImageUsers {
     }
 
     private Map<String, String> read(String image, String instanceDirectory) throws IOException {
-        // If an engine outage leaves this container behind, it is later found and removed like an interrupted start.
+        // If an engine outage leaves this container behind, Carrel later removes it like any other container that never
+        // started.
         SessionId temporaryId = SessionId.of(RandomBytes.next(10));
         ContainerSpec unused = new ContainerSpec(
                 temporaryId,

@@ -14,11 +14,16 @@ import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Limits sessions with control groups, if the machine provides them. With cgroup v1, the sessions' groups are children
-/// of Carrel's group, so that a limit on Carrel as a whole, such as a container's, also covers the sessions. With
-/// cgroup v2, a group that contains processes cannot have limited children. The groups are then created by systemd
-/// (`SystemdScopes`) or, without systemd, next to Carrel's group. Sources: cgroups(7); kernel documentation,
-/// "cgroup-v1/memory" and "cgroup-v2".
+/// Limits sessions with control groups (cgroups), if the machine provides them.
+///
+/// With cgroup v1, the sessions' cgroups are children of Carrel's cgroup. A limit on Carrel as a whole, such as a
+/// container's limit, therefore also covers the sessions.
+///
+/// With cgroup v2, a cgroup that contains processes cannot have children with limits, so Carrel's cgroup cannot be the
+/// parent. If the machine has systemd, systemd creates the sessions' cgroups (`SystemdScopes`). Otherwise Carrel
+/// creates them next to its own cgroup.
+///
+/// Sources: cgroups(7); kernel documentation, "cgroup-v1/memory" and "cgroup-v2".
 final class Cgroups {
     /// The process limit per session, which is high enough for normal use and low enough to stop a fork bomb.
     static final int MAX_PROCESSES = 2048;
@@ -31,7 +36,7 @@ final class Cgroups {
     private static final int MAX_MOVED_PROCESSES = 10_000;
     /// The period of the CPU quota in microseconds, which is the kernel's default.
     private static final int QUOTA_PERIOD = 100_000;
-    /// The quota per period for one thousandth of a core.
+    /// The CPU quota that corresponds to one thousandth of a core, in microseconds per `QUOTA_PERIOD`.
     private static final long QUOTA_OF_ONE_MILLI = QUOTA_PERIOD / 1000;
 
     private static final String NO_PERMISSION = "Carrel has no permission to write to control groups (cgroups); start"
@@ -51,9 +56,9 @@ final class Cgroups {
     }
 
     /// Describes how a session's first process enters its control groups.
-    /// @param commandPrefix a command prefix that enters the group and then executes the command
-    /// @param timeout how long to wait for that wrapper
-    /// @param procsFiles the files to which the process writes its pid
+    /// @param commandPrefix a wrapper that enters the control group and then executes the session's command
+    /// @param timeout how long to wait for the wrapper
+    /// @param procsFiles the `cgroup.procs` files to which the process writes its pid
     record Enrollment(List<String> commandPrefix, Duration timeout, List<Path> procsFiles) {
         static final Enrollment NONE = joining(List.of());
 
@@ -74,7 +79,8 @@ final class Cgroups {
                 SystemdScopes.Machine.current());
     }
 
-    /// Checks whether memory limits can be enforced on this machine, without creating any group.
+    /// Returns the reason why memory limits cannot be enforced on this machine, if any. The check creates no
+    /// cgroups.
     static Optional<String> problemOnThisMachine() throws IOException {
         return problem(
                 Path.of("/sys/fs/cgroup"),
@@ -135,7 +141,7 @@ final class Cgroups {
                 Files.createDirectories(base);
                 if (Files.isWritable(base)) found.add(new Hierarchy(controller, base));
             } catch (IOException e) {
-                log.info("could not create cgroups for sessions controller={} because={}", controller, e.toString());
+                log.info("could not create cgroups for sessions controller={} reason={}", controller, e.toString());
             }
         }
         return found;
@@ -159,9 +165,12 @@ final class Cgroups {
         }
     }
 
-    /// Returns the nearest group, starting at Carrel's own and going up, that can have limited children. Such a
-    /// group has no processes or is the machine's root group. A container has no such group, so all of its
-    /// processes are first moved into a child group.
+    /// Returns the cgroup under which to create the sessions' cgroups. The search starts at Carrel's own cgroup and
+    /// goes up. Only an empty cgroup or the machine's root cgroup qualifies, because no other cgroup can have
+    /// children with limits.
+    ///
+    /// Inside a container, no cgroup qualifies. The method then empties the container's top cgroup by moving all of
+    /// its processes into a child.
     private static Path findParentGroup(Path mount, Path own) throws IOException {
         for (Path group : selfAndAncestors(mount, own))
             if (Files.notExists(group.resolve("cgroup.type"))
@@ -231,10 +240,7 @@ final class Cgroups {
                 procsFiles.add(group.resolve("cgroup.procs"));
             } catch (IOException e) {
                 log.warn(
-                        "could not create the session's cgroup session={} group={} because={}",
-                        id,
-                        group,
-                        e.toString());
+                        "could not create the session's cgroup session={} group={} reason={}", id, group, e.toString());
             }
         }
         return Enrollment.joining(procsFiles);
@@ -271,8 +277,8 @@ final class Cgroups {
         }
     }
 
-    /// Writes a value if the kernel provides the file. For example, a kernel without swap support has no swap
-    /// limit.
+    /// Writes a value to a cgroup file, unless the file does not exist. For example, a kernel without swap support
+    /// has no file for the swap limit.
     private static void set(Path group, String file, Object value) throws IOException {
         if (Files.exists(group.resolve(file))) Files.writeString(group.resolve(file), value.toString());
     }
@@ -286,7 +292,7 @@ final class Cgroups {
         return Math.clamp(limits.cpuShare() * ofOneCore / 1000, min, max);
     }
 
-    /// Moves a running process into its session's groups, if they exist.
+    /// Moves a running process into its session's cgroups, if they exist.
     void addProcess(SessionLeader leader, long pid) {
         List<Path> groups = unified
                 ? unifiedGroup(leader.id()).stream().toList()
@@ -298,22 +304,22 @@ final class Cgroups {
                 if (Files.isDirectory(group)) Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
             } catch (IOException e) {
                 log.warn(
-                        "could not move a process into the session's cgroup session={} pid={} because={}",
+                        "could not move a process into the session's cgroup session={} pid={} reason={}",
                         leader.id(),
                         pid,
                         e.toString());
             }
     }
 
-    /// Kills all processes of a session at once, even if they are forking. Does nothing if the session has no group
-    /// with `cgroup.kill`.
+    /// Kills all processes of a session at once, even if they are forking. If the session has no cgroup with a
+    /// `cgroup.kill` file, nothing happens.
     void kill(SessionId id) {
         Optional<Path> kill =
                 unifiedGroup(id).map(group -> group.resolve("cgroup.kill")).filter(Files::exists);
         try {
             if (kill.isPresent()) Files.writeString(kill.get(), "1");
         } catch (IOException e) {
-            log.warn("could not kill the processes in the session's cgroup session={} because={}", id, e.toString());
+            log.warn("could not kill the processes in the session's cgroup session={} reason={}", id, e.toString());
         }
     }
 
@@ -326,23 +332,23 @@ final class Cgroups {
                         .map(hierarchy -> hierarchy.base().resolve(id.value())));
     }
 
-    /// Removes the session's groups and ignores missing groups. A failure is logged, and the removal may be
-    /// retried.
+    /// Removes those of the session's cgroups that exist. A failure is only logged, and the caller may try again.
     void remove(SessionId id) {
         for (Hierarchy hierarchy : hierarchies)
             try {
                 removeOnceEmpty(hierarchy.base().resolve(id.value()));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                log.warn("could not remove the session's cgroup session={} because=interrupted", id);
+                log.warn("could not remove the session's cgroup session={} reason=interrupted", id);
                 return;
             } catch (IOException e) {
-                log.warn("could not remove the session's cgroup session={} because={}", id, e.toString());
+                log.warn("could not remove the session's cgroup session={} reason={}", id, e.toString());
             }
     }
 
-    /// Removes a group, retrying while it is busy. A process can appear to have exited before it leaves its group,
-    /// because Linux 6.18 removes it only after it has last been scheduled.
+    /// Removes a cgroup, and retries while the cgroup is busy. A process that appears to have exited can still keep
+    /// its cgroup busy. Linux 6.18 takes a process out of its cgroup only after the process has been scheduled for
+    /// the last time.
     private static void removeOnceEmpty(Path group) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         while (true)

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import org.carrel.base.BulkInputStream;
 
-/// Transfers a byte stream of unknown length between the lines of `StarterWire`. Each frame has a 4-byte length and at
-/// most `MAX_FRAME_BYTES` bytes of data. An empty frame ends the stream. If the sender aborts, the connection closes
-/// without an empty frame.
+/// Embeds a byte stream of unknown length in the line-based `StarterWire` protocol. The stream is split into frames.
+/// Each frame has a 4-byte length and at most `MAX_FRAME_BYTES` bytes of data. An empty frame ends the stream. If the
+/// sender aborts, the connection closes without an empty frame.
 final class ChunkedBytes {
     static final int MAX_FRAME_BYTES = 256 << 10;
 
@@ -34,7 +34,7 @@ final class ChunkedBytes {
         }
     }
 
-    /// Indicates that the source stream failed, as opposed to the connection.
+    /// Thrown when the data to send cannot be read. The connection itself has not failed.
     static final class SourceFailed extends IOException {
         final IOException failure;
 

@@ -15,9 +15,9 @@ import org.carrel.launch.process.UnixSockets.NamedSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds and stops the processes of a session that serve individual connections. A connection's processes are those
-/// that hold its socket, and their descendants. The listening server is never included, even if it holds the socket.
-/// This class is thread-safe.
+/// Finds and stops the processes that a session has forked for individual connections. A process belongs to a
+/// connection if that process or one of its ancestors holds the connection's socket. The listening server process never
+/// counts, even if it holds the socket. This class is thread-safe.
 record ConnectionProcesses(Directories directories, String boot) {
     private static final Logger log = LoggerFactory.getLogger(ConnectionProcesses.class);
 
@@ -53,7 +53,8 @@ record ConnectionProcesses(Directories directories, String boot) {
         return children;
     }
 
-    /// Groups the processes by the inode of the connection that they serve, oldest process first.
+    /// Groups a session's processes by the socket inode of the connection that they serve. Each list starts with
+    /// the oldest process.
     private Map<Long, List<ProcStat>> processTrees(SessionLeader leader, List<NamedSocket> sockets) throws IOException {
         Set<Long> listening = new HashSet<>();
         Set<Long> accepted = new HashSet<>();
@@ -78,8 +79,8 @@ record ConnectionProcesses(Directories directories, String boot) {
         return processTrees;
     }
 
-    /// Returns the connection that a process serves. A process that has closed the socket belongs to its ancestor's
-    /// connection.
+    /// Returns the socket inode of the connection that a process serves. If the process holds no connection,
+    /// returns the connection of the nearest ancestor that holds one.
     private static Optional<Long> servedBy(ProcStat member, Map<Long, ProcStat> members, Map<Long, Long> serving) {
         ProcStat at = member;
         // Limit the number of steps, because processes are not read atomically and their parent links may appear to
@@ -92,8 +93,9 @@ record ConnectionProcesses(Directories directories, String boot) {
         return Optional.empty();
     }
 
-    /// Stops the processes of a connection. The search is repeated, because a process may fork during it. A process
-    /// that was found once is stopped even if its parent exits first.
+    /// Stops the processes that serve a connection. The method searches for them repeatedly, because they may fork
+    /// in the meantime. It remembers every process that it has found, so that a child is still stopped after its
+    /// parent exits.
     void end(SessionLeader leader, long connection) throws IOException {
         long startNanos = System.nanoTime();
         Map<Long, ProcStat> seen = new HashMap<>();

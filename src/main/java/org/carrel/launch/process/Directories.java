@@ -10,18 +10,19 @@ import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.SystemAccountMapping;
 
-/// The directories and host settings for sessions. The three directories belong to the user that starts processes. If
-/// that user is root, no other user may write to them or to their ancestors, because a planted symbolic link would be
-/// followed with root privileges.
+/// The directories and host settings for sessions.
+///
+/// `sessions`, `homes` and `run` belong to the system user that starts processes. If that user is root, only root may
+/// write to these directories and their ancestors. Otherwise another user could plant a symbolic link, which Carrel
+/// would follow as root.
 /// @param sessions the parent of the session directories, `<id>/{log,exit,tmp/,files}`
-/// @param homes the parent of the homes, `<user>/`, for users without a system home directory
-/// @param run the parent of the sockets, `<id>/s`. The path has at most 75 bytes, because the kernel limits socket
-///     paths to 107
+/// @param homes the parent of the home directories, `<user>/`, for users without a system home directory
+/// @param run the parent of the sockets, `<id>/s`. This path has at most 75 bytes, because the kernel limits a full
+///     socket path to 107 bytes.
 /// @param engine the socket of the container engine, if one is installed
-/// @param accounts maps users to the system accounts that run their sessions, which requires root. An account's own
-///     home is used if it is below `homes`
-/// @param pamService the PAM service in `/etc/pam.d` that is opened for the sessions of system accounts, or empty to
-///     skip PAM
+/// @param accounts maps users to the system accounts that run their sessions. The mapping requires root. If an
+///     account's own home directory is below `homes`, sessions use that directory.
+/// @param pamService the service in `/etc/pam.d` for sessions that run under system accounts, or empty to skip PAM
 /// @param rservers the root-only sockets of already running RStudio Servers, at most `MAX_RSERVERS`
 public record Directories(
         Path sessions,

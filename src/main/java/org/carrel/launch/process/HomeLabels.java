@@ -19,15 +19,15 @@ import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The labels of the directories in the homes directory. The label of `<homes>/<name>` is the file
-/// `<homes>/.labels/<name>`, which users cannot reach.
+/// Stores the labels of home directories and their copies. A label records the account and the history of a directory.
+/// The label of `<homes>/<name>` is the file `<homes>/.labels/<name>`, which users cannot reach.
 ///
-/// A label is written before its directory is put in place, and deleted after the directory is gone. So a crash can
-/// leave a label without a directory, but never a directory that the wrong account could claim.
+/// The wrong account could claim a directory that has no label. A label is therefore written before its directory is
+/// put in place, and deleted after the directory is gone. At worst, a crash leaves a label without a directory.
 final class HomeLabels {
     private static final Logger log = LoggerFactory.getLogger(HomeLabels.class);
-    /// One in-process lock per user. A file lock belongs to the whole process, so it does not exclude other
-    /// threads.
+    /// One in-process lock per user. These locks supplement the file locks, which exclude other processes but not
+    /// other threads.
     private static final Map<Path, ReentrantLock> THREAD_LOCKS = new ConcurrentHashMap<>();
 
     private final Path labels;
@@ -40,7 +40,8 @@ final class HomeLabels {
         T run() throws IOException;
     }
 
-    /// Runs a change of a user's directories and labels while no other thread or node changes them.
+    /// Runs `change` while holding the lock on the user's directories and labels. The lock excludes other threads
+    /// and other nodes.
     <T> T locked(Owner user, Change<T> change) throws IOException {
         Path file = directory().resolve(".lock." + user);
         ReentrantLock threadLock = THREAD_LOCKS.computeIfAbsent(file, _ -> new ReentrantLock());

@@ -14,8 +14,8 @@ import org.carrel.domain.user.Owner;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
 
-/// Transfers users' files from the uids that Carrel assigned earlier to the system accounts that the settings now
-/// specify. The transfer requires root, and the user must have no running session.
+/// Changes the owner of a user's files after the settings have given the user a system account. Until then, the files
+/// belong to a uid that Carrel assigned. The transfer requires root, and the user must have no running session.
 public final class HomeOwnershipTransfer {
     private final SessionAccounts accounts;
     private final Path homes;
@@ -32,9 +32,9 @@ public final class HomeOwnershipTransfer {
     /// @param uid the uid of the system account that receives the files
     public record Change(Owner user, Path home, int oldUid, String account, int uid, int gid) {}
 
-    /// Returns the transfers that are still needed.
-    /// @throws IOException if the settings assign an account that the user cannot have. The message names the
-    ///     account
+    /// Returns the ownership transfers that are still needed.
+    /// @throws IOException if the settings map a user to a system account that is not allowed. The message names
+    ///     the account.
     public List<Change> pending() throws IOException {
         List<Change> pending = new ArrayList<>();
         for (Map.Entry<Owner, Integer> one : accounts.uids().all().entrySet()) {
@@ -69,8 +69,8 @@ public final class HomeOwnershipTransfer {
         accounts.uids().retire(change.user());
     }
 
-    /// Recursively changes the owner of the files that belong to the old uid. Other files are skipped and symbolic
-    /// links are not followed, because users may have linked to other users' files.
+    /// Recursively changes the owner of files from `from` to `to`. A user may have linked to other users' files, so
+    /// the method skips files of other owners and does not follow symbolic links.
     static void changeOwner(Path files, FileOwner from, FileOwner to) throws IOException, InterruptedException {
         String before = from.uid() + ":" + from.gid();
         String account = to.uid() + ":" + to.gid();

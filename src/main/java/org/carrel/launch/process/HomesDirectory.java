@@ -33,16 +33,17 @@ import org.carrel.domain.user.Owner;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.storage.StoredCopies;
 
-/// The directory that contains the homes. This class lists, labels and renames the directories in it, and never reads
+/// The parent directory of the users' homes. This class lists, labels and renames the subdirectories, and never reads
 /// the users' files.
 ///
 /// | name | content |
 /// |---|---|
-/// | `<user>` | the home, unless the user's system account has its home elsewhere in this directory |
-/// | `.replica.<user>` | see `ReplicaDirectory` |
-/// | `.aside.<user>.<time>` | a former home or replica that only root can enter; a held copy if it has a label |
-/// | `.arriving.<user>` | a home that is being unpacked |
-/// | `.labels` | see `HomeLabels` |
+/// | `<user>` | The user's home. The home of a system account may have another name. |
+/// | `.replica.<user>` | See `ReplicaDirectory`. |
+/// | `.aside.<user>.<time>` | A former home or replica, which only root can enter. If it has a label, it waits to be
+/// returned to its owner. |
+/// | `.arriving.<user>` | A home that is being unpacked. |
+/// | `.labels` | See `HomeLabels`. |
 final class HomesDirectory implements StoredCopies {
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
@@ -117,8 +118,10 @@ final class HomesDirectory implements StoredCopies {
         return all;
     }
 
-    /// Determines the content of a home, which may be a separate mount. A home that hangs or fails counts as
-    /// present, so that the other homes can still be listed.
+    /// Returns whether a home directory is missing, is empty or contains files.
+    ///
+    /// A home may be a separate mount that hangs or fails. The method then assumes that the home contains files, so
+    /// that the caller can still list the other homes.
     private Content contentOfHome(String name) throws InterruptedIOException {
         Path home = homes.resolve(name);
         try {
@@ -136,7 +139,8 @@ final class HomesDirectory implements StoredCopies {
         return read(new StoredCopy(user, kind, Content.MISSING, HomeLabel.NONE));
     }
 
-    /// Parses a directory name. Returns empty for unrelated names, such as those of an administrator's directories.
+    /// Parses the directory name of a home, a replica or a held copy. Returns empty for any other directory, such
+    /// as one that an administrator created.
     private static Optional<StoredCopy> parse(String name) {
         Kind kind = name.startsWith(ASIDE) ? Kind.HELD : name.startsWith(REPLICA) ? Kind.REPLICA : Kind.HOME;
         int lastDot = name.lastIndexOf('.');
@@ -210,7 +214,7 @@ final class HomesDirectory implements StoredCopies {
         });
     }
 
-    /// Returns whether a system account owns the files. Such files are also used outside Carrel, and
+    /// Returns whether a system account owns the files. Such files are also used outside Carrel, and the setting
     /// `sessions.accounts` determines who may use them.
     boolean isOfSystemAccount(Path files) throws IOException {
         return separateUids
@@ -218,7 +222,7 @@ final class HomesDirectory implements StoredCopies {
                 && !Uids.isInCarrelRange((int) Files.getAttribute(files, "unix:uid"));
     }
 
-    /// Makes a finished transfer the replica.
+    /// Replaces the replica of a home directory with the files of a completed transfer.
     void commit(StoredCopy previous, HomeLabel label, Instant now) throws IOException {
         boolean isDone = ifUnchanged(previous, () -> {
             replica(previous.user()).commit(now);
@@ -230,7 +234,8 @@ final class HomesDirectory implements StoredCopies {
                     "the replica of the home directory of " + previous.user() + " was set aside during the transfer");
     }
 
-    /// Sets the home aside permanently.
+    /// Renames the user's home directory to `.aside.<user>.<time>` and removes its label, so that Carrel never
+    /// returns the directory to the user.
     void setAside(Owner user) throws IOException {
         labels.locked(user, () -> {
             moveAside(user, homes.resolve(user.value()), HomeLabel.NONE);
@@ -259,15 +264,16 @@ final class HomesDirectory implements StoredCopies {
         seal(homes.resolve(name));
     }
 
-    /// Makes a directory accessible only to this process. The next user with the same name gets the same uid, so
-    /// that uid must no longer own the directory.
+    /// Takes a former home or replica away from its user's uid, so that only this process can access the directory.
+    /// A later user with the same name would get the same uid, and must not see the files.
     private void seal(Path directory) throws IOException {
         if (!separateUids || !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
         self.chown(directory);
         SessionDirectory.chmod(directory, SessionDirectory.MODE_SESSION_ONLY);
     }
 
-    /// Seals the directories that an earlier version set aside, or that were open when Carrel was killed.
+    /// Makes all `.aside.*` directories inaccessible to users. Such a directory can still be accessible if an
+    /// earlier Carrel version created it, or if Carrel was killed during temporary access.
     void sealAll() throws IOException {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(homes, ASIDE + "*")) {
             for (Path directory : all) seal(directory);
@@ -276,7 +282,8 @@ final class HomesDirectory implements StoredCopies {
 
     // ---- held copies
 
-    /// A held copy that its new owner can read until this is closed.
+    /// Temporary access to a former home or replica that Carrel has set aside. The directory's new owner can read
+    /// it until `close` is called.
     interface Unsealed extends AutoCloseable {
         Path directory();
 
@@ -325,8 +332,8 @@ final class HomesDirectory implements StoredCopies {
         }
     }
 
-    /// Returns the path of the user's home after checking its owner. A home may be named after a system account, so
-    /// the directory with the user's name can be another user's home.
+    /// Returns the path of the user's home directory, after checking that the user's uid owns the directory. The
+    /// name alone proves nothing: `<homes>/bob` may belong to another user whose system account is `bob`.
     private Path checkedHomePath(Owner user) throws IOException {
         Path homePath = homePaths.of(user);
         if (content(homePath) == Content.MISSING) {

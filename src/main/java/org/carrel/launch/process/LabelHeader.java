@@ -7,11 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.carrel.domain.home.HomeLabel;
 
-/// Carries a home's label at the start of its tar archive, so that every move and backup includes the label.
+/// Stores a home directory's label at the start of the home's tar archive, so that every move and backup includes the
+/// label.
 ///
-/// The label is a comment in a pax global header, which other readers ignore (POSIX.1-2017, pax, "pax Extended
-/// Header"). `git archive` stores a commit id in the same way. The header is written here and not by tar, because tar
-/// runs with the user's rights.
+/// The label is a comment in a pax global header. Other programs ignore such comments (POSIX.1-2017, pax, "pax Extended
+/// Header"), and `git archive` stores a commit ID in the same way.
+///
+/// This class writes the header itself, because tar runs with the user's rights, and users must not control labels.
 final class LabelHeader {
     static final int BLOCK = 512;
 
@@ -30,7 +32,8 @@ final class LabelHeader {
         to.write(Arrays.copyOf(record, padded(record.length)));
     }
 
-    /// Consumes the header, if the archive starts with one.
+    /// If the archive starts with a label header, consumes the header and returns the label. Otherwise returns
+    /// `HomeLabel.NONE`.
     /// @param from must be able to push back `BLOCK` bytes
     static HomeLabel read(PushbackInputStream from) throws IOException {
         byte[] header = from.readNBytes(BLOCK);

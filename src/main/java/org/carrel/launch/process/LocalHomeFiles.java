@@ -57,8 +57,8 @@ record LocalHomeFiles(
         return homePaths.of(user);
     }
 
-    /// The home for a new session. It is created and labeled if necessary.
-    /// @throws IOException if this node still has files of another account under the user's name
+    /// Returns the home directory for a new session. Creates and labels the directory if necessary.
+    /// @throws IOException if this node still has the files of another account that had the same user name
     Path home(HomeRequest request) throws IOException {
         Owner user = request.user();
         Path home = pathOf(user);
@@ -77,8 +77,9 @@ record LocalHomeFiles(
         return home;
     }
 
-    /// Returns the home's label after checking that neither the home nor the replica belongs to another account.
-    /// The session would have that account's uid and could read both.
+    /// Returns the label of the user's home directory. If the home or its replica belongs to another account with
+    /// the same user name, the method fails. Both accounts would have the same uid, so the new session could read
+    /// the other account's files.
     private HomeLabel checkedLabel(HomeRequest request) throws IOException {
         HomeLabel home = directory.labels().read(request.user().value());
         HomeLabel replica = directory.labels().read(HomesDirectory.replicaName(request.user()));
@@ -108,7 +109,7 @@ record LocalHomeFiles(
         try {
             Files.move(fresh, home, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException present) {
-            // A node with an earlier version takes no lock on shared homes.
+            // A node with an earlier Carrel version does not lock shared homes, and may have just created this one.
             Files.delete(fresh);
             if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) throw present;
         }
@@ -123,8 +124,8 @@ record LocalHomeFiles(
                 : Files.isDirectory(home);
     }
 
-    /// Checks the owner of the home. After a change to `sessions.accounts`, the files may still belong to the
-    /// user's previous uid.
+    /// Checks that the user's current uid owns the home directory. After a change to the setting
+    /// `sessions.accounts`, the files may still belong to the user's previous uid.
     private static void requireOwnedBy(Path home, Owner user, FileOwner owner) throws IOException {
         int present = (int) Files.getAttribute(home, "unix:uid");
         if (present == owner.uid()) return;
@@ -188,8 +189,8 @@ record LocalHomeFiles(
         return present;
     }
 
-    /// Returns empty for a name that is not a valid owner, such as that of a directory that an administrator
-    /// created.
+    /// Returns the owner that a home directory is named after. If the name is not a valid owner name, returns
+    /// empty. For example, an administrator may have created an unrelated directory.
     private static Optional<Owner> ownerOf(String name) {
         try {
             return Optional.of(Owner.parse(name));

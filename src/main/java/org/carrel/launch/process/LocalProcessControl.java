@@ -44,7 +44,7 @@ final class LocalProcessControl implements ProcessControl {
     private final SessionUsage usage;
     private final RSessions rsessions;
     private final ConnectionProcesses children;
-    /// Prevents a scan from seeing a partially completed start.
+    /// Prevents `scan` from seeing a session whose process is still being started.
     private final ReadWriteLock startLock = new ReentrantReadWriteLock();
 
     private LocalProcessControl(
@@ -107,7 +107,7 @@ final class LocalProcessControl implements ProcessControl {
         return start(job, userFiles.home(job));
     }
 
-    /// @param home the result of `LocalUserFiles.home`, which must be called before any lock is taken
+    /// @param home the result of `LocalUserFiles.home`. Call that method before taking any lock.
     SessionLeader start(ProcessSpec job, Path home) throws LaunchException, InterruptedException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, job.id());
         startLock.readLock().lock();
@@ -154,7 +154,8 @@ final class LocalProcessControl implements ProcessControl {
         return !Uids.isInCarrelRange(account.uid()) && account.home().equals(home);
     }
 
-    /// Updates the passwd and group files of all sessions after the machine's files have been replaced.
+    /// Updates each session's copies of `/etc/passwd` and `/etc/group` after the machine's originals have been
+    /// replaced.
     void refreshPasswdFiles() throws IOException, InterruptedException {
         for (SessionLeader leader : scan()) names.remount(leader.pid(), SessionDirectory.of(directories, leader.id()));
     }
@@ -204,8 +205,8 @@ final class LocalProcessControl implements ProcessControl {
         return ContainerEngineProxy.open(directories.engine());
     }
 
-    /// Returns whether the container runs as the personal account that owns its session directory, and only with
-    /// that account's groups.
+    /// Returns whether the container runs as the personal system account that owns the session's directory. If the
+    /// container has a group that the account lacks, returns false.
     boolean runsAsPersonalAccount(ContainerSpec spec) {
         if (!SystemAccounts.isInPersonalRange(spec.uid())
                 || !SessionDirectory.of(directories, spec.id()).uid().equals(OptionalInt.of(spec.uid()))) return false;
@@ -305,8 +306,9 @@ final class LocalProcessControl implements ProcessControl {
         }
     }
 
-    /// Identifies a live session leader. The marker variable alone is not trusted, so the session's directory must
-    /// exist and belong to the same uid.
+    /// If the process is the live leader of a session, returns its identity. The session ID comes from an
+    /// environment variable, which any process could set. The session's directory must therefore also exist and
+    /// belong to the process's uid.
     private Optional<SessionLeader> leader(long pid) {
         if (pid <= 1) return Optional.empty();
         var stat = Proc.stat(pid);
@@ -341,14 +343,14 @@ final class LocalProcessControl implements ProcessControl {
         sessionDirectory.delete();
     }
 
-    /// Returns whether a session could have this uid. Any personal account qualifies, because its rule may have
-    /// been removed from the settings since the session started.
+    /// Returns whether a session could run under this uid. Every personal system account qualifies, even if the
+    /// settings map no user to it. The settings may have changed since the session started.
     private boolean mayBeOfSession(int uid) {
         return apart ? Uids.isInCarrelRange(uid) || SystemAccounts.isInPersonalRange(uid) : uid == self.uid();
     }
 
-    /// Ensures that callers can act only on session processes. Personal accounts need an extra check, because they
-    /// also run other processes.
+    /// Checks that a process belongs to a session, so that callers cannot act on other processes. For a personal
+    /// system account, checking the uid is not enough, because the account also runs processes outside Carrel.
     private void requireSessionProcess(SessionLeader identity) throws IOException {
         if (!mayBeOfSession(identity.uid()) || apart && !Uids.isInCarrelRange(identity.uid()) && !isOfSession(identity))
             throw new IOException("uid " + identity.uid() + " does not belong to this session");

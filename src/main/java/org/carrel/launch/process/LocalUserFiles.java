@@ -23,16 +23,17 @@ import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Accesses homes, replicas and the uid file, all of which may be on a file server. Each operation has a timeout and
-/// waits only for the files of its own user.
+/// Accesses home directories, their replicas and the file of assigned uids. All of these may be on a file server, so
+/// each operation has a timeout. An operation for one user never waits for another user's files.
 final class LocalUserFiles implements UserFiles {
     private static final Logger log = LoggerFactory.getLogger(LocalUserFiles.class);
 
     /// The timeout for accessing a home. A sleeping disk takes ten seconds to spin up.
     private static final Duration HOME_TIMEOUT = Duration.ofSeconds(20);
-    /// The timeout during startup, which can continue without the homes.
+    /// The timeout for accessing the home directories while Carrel starts. After a timeout, Carrel starts without
+    /// them.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
-    /// The timeout for sessions that can run without a home.
+    /// The timeout for accessing a home directory when the session can also run without that directory.
     private static final Duration OPTIONAL_HOME_TIMEOUT = Duration.ofMillis(500);
 
     /// The path that is reported as unresponsive when an account lookup hangs.
@@ -74,8 +75,8 @@ final class LocalUserFiles implements UserFiles {
         }
     }
 
-    /// Initializes the homes directory once, before its first use. This is done lazily, because the file server for
-    /// the homes and the uid file may be unavailable when Carrel starts.
+    /// Initializes the homes directory, unless that has already succeeded. The file server may be unavailable when
+    /// Carrel starts, so later operations also call this method.
     private synchronized boolean open() throws IOException {
         if (isOpen) return true;
         // An existing directory with the homes of system accounts keeps its permissions.
@@ -104,7 +105,8 @@ final class LocalUserFiles implements UserFiles {
         }
     }
 
-    /// Checks that the user's home is responsive, before a longer operation on the home or its replica.
+    /// Checks that the file system of the user's home responds. Call this method before a long operation on the
+    /// home or its replica.
     private void requireResponsive(Owner user) throws IOException {
         Path home = homes.pathOf(user);
         timed(home, () -> open() && Files.exists(home));
@@ -133,15 +135,18 @@ final class LocalUserFiles implements UserFiles {
         return home(job.home(), SessionDirectory.of(directories, job.id()));
     }
 
-    /// Returns whether PAM should create the home. pam_mkhomedir populates only homes that it creates itself.
+    /// Returns whether Carrel should let PAM create the user's home directory. `pam_mkhomedir` adds the default
+    /// files only to a home that it creates itself.
     private boolean isLeftToPam(Owner user, Path home) throws IOException {
         if (uids.isEmpty() || directories.pamService().isEmpty()) return false;
         Account account = account(user);
         return !Uids.isInCarrelRange(account.uid()) && account.home().equals(home) && Files.notExists(home);
     }
 
-    /// Returns the home for a session. Visitors get the session's temporary directory. So does a session that can
-    /// run without the user's files, if those are unresponsive.
+    /// Returns the home directory for a session. The session's temporary directory serves as the home in two cases:
+    ///
+    /// - The user is an anonymous visitor.
+    /// - The user's home does not respond, and the session can run without it.
     Path home(HomeRequest request, SessionDirectory sessionDirectory) throws LaunchException, InterruptedException {
         Owner user = request.user();
         if (user instanceof Visitor) return sessionDirectory.tmp();
@@ -151,7 +156,7 @@ final class LocalUserFiles implements UserFiles {
             return timeouts.run(home, OPTIONAL_HOME_TIMEOUT, () -> home(request));
         } catch (FileTimeoutException hung) {
             log.warn(
-                    "starting the session without its home directory directory={} because={}",
+                    "starting the session without its home directory directory={} reason={}",
                     sessionDirectory.directory(),
                     hung.getMessage());
             return sessionDirectory.tmp();
@@ -206,7 +211,8 @@ final class LocalUserFiles implements UserFiles {
         return accounts.isEmpty() ? self : account(user, accounts.get()).owner();
     }
 
-    /// Returns the account with which the user's sessions run. The account may exist only within Carrel.
+    /// Returns the account that runs the user's sessions. The account is not necessarily in the system's user
+    /// database.
     Account account(Owner user) throws IOException {
         return accounts.isEmpty()
                 ? new Account(

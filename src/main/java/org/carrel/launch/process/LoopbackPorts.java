@@ -24,8 +24,9 @@ final class LoopbackPorts {
         return belongToSession(leader, boot, entries) ? Listener.WORKLOAD : Listener.STRANGER;
     }
 
-    /// @param self an additional uid that is allowed to listen
-    /// @return `WORKLOAD` only if every listener has a reserved system uid or the allowed uid
+    /// Checks whether a system service is listening on the port.
+    /// @param self a uid that may listen, in addition to the uids reserved for the operating system
+    /// @return `WORKLOAD` only if every listener runs under `self` or a reserved uid
     static Listener ofSystem(int self, int port) throws IOException {
         List<Entry> entries = listening(port);
         if (entries.isEmpty()) return Listener.NOBODY;

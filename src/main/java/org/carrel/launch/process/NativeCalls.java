@@ -31,7 +31,7 @@ final class NativeCalls {
 
     private static final int O_PATH = 0x200000;
     private static final int O_CLOEXEC = 0x80000;
-    /// This is the only one of these constants that depends on the architecture.
+    /// Unlike the other `O_` flags in this class, this flag has a value that depends on the CPU architecture.
     private static final int O_NOFOLLOW = System.getProperty("os.arch").equals("aarch64") ? 0x8000 : 0x20000;
 
     private static final MemoryLayout CALL_STATE = Linker.Option.captureStateLayout();
@@ -56,13 +56,14 @@ final class NativeCalls {
 
     private NativeCalls() {}
 
-    /// Returns the kernel's page size, which is usually 4096 but 16384 on some boards.
+    /// Returns the kernel's page size in bytes. The size is usually 4096, but 16384 on some single-board computers.
     static int pageBytes() {
         return Libc.call(_ -> (int) GETPAGESIZE.invokeExact());
     }
 
-    /// Sends a signal to a process if `isExpectedProcess` confirms its identity. The check runs after a pidfd has
-    /// been opened, so a reused pid cannot receive the signal.
+    /// Sends a signal to a process if `isExpectedProcess` returns true. The method opens a pidfd before that check,
+    /// and sends the signal through the pidfd. The signal therefore cannot reach a later process that reuses the
+    /// pid.
     /// @return false if the process has exited or is not the expected process
     static boolean signal(long pid, int signal, java.util.function.BooleanSupplier isExpectedProcess)
             throws IOException {
@@ -107,8 +108,10 @@ final class NativeCalls {
             throw new IOException("could not change the priority of process group " + group + ": errno " + errno);
     }
 
-    /// Returns an `O_PATH` descriptor that keeps referring to the file currently at this path. Release the
-    /// descriptor with `unpin`. A symbolic link is not followed, so connecting to its descriptor fails.
+    /// Returns an `O_PATH` descriptor for the file at `path`. The descriptor keeps referring to that file even if
+    /// the path is later replaced. Release the descriptor with `unpin`.
+    ///
+    /// Symbolic links are not followed. If `path` is a link to a socket, connecting through the descriptor fails.
     /// @throws IOException if the file does not exist
     static int pin(String path) throws IOException {
         return Libc.callIo(arena -> {

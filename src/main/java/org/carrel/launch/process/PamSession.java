@@ -14,24 +14,25 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.carrel.launch.process.SystemAccounts.Account;
 
-/// Wraps the session of a system account in a PAM session, as a login does. `pam/session.py` opens the PAM session,
-/// executes the command with the same pid, and leaves a process behind that closes the PAM session at the end.
+/// Runs a system account's command inside a PAM session, as a login does. The wrapper script `pam/session.py` opens the
+/// PAM session and then executes the command under the same pid. A helper process waits for the command to end, and
+/// closes the PAM session.
 ///
-/// The wrapper uses Python, which is available on such machines and can call libpam. The JVM cannot make the calls,
-/// because PAM modules modify the calling process and thread. See docs/adr/0048.
+/// The JVM cannot call libpam itself, because PAM modules modify the calling process and thread. Python can make the
+/// calls, and is available on the machines that need this feature. See docs/adr/0048.
 /// @param service the name of the file in `/etc/pam.d`
-/// @param account the account, with its home set to the session's home
+/// @param account the system account, with the home directory that the command will use
 record PamSession(String service, Account account) {
-    /// The placeholder in a command for the environment variables that PAM modules set. The variables are
-    /// untrusted, because some modules let users define them.
+    /// A placeholder argument in a command. The PAM wrapper replaces it with the environment variables that PAM
+    /// modules set. These variables are untrusted, because some modules let users define them.
     static final String VARIABLES_PLACEHOLDER = "PAM";
 
     private static final Path SERVICES = Path.of("/etc/pam.d");
     private static final Path PYTHON = Path.of("/usr/bin/python3");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /// Returns the wrapper's command, which must run as root and as the leader of its process group. The wrapped
-    /// command is passed with `input`.
+    /// Returns the command line of the PAM wrapper. The wrapper must run as root and as the leader of its process
+    /// group. It reads the session's command from standard input; see `input`.
     /// @param groups the cgroup files through which the process joins its control groups
     List<String> command(List<Path> groups) {
         return List.of(
@@ -47,13 +48,13 @@ record PamSession(String service, Account account) {
                 groups.stream().map(Path::toString).collect(Collectors.joining(":")));
     }
 
-    /// Encodes a command for the wrapper's standard input. Arguments are not used, because anyone could read them
-    /// from the waiting process for the whole session.
+    /// Encodes a session's command for the standard input of the PAM wrapper. A wrapper process keeps running for
+    /// the whole session. If the command were in its arguments, any user could read the command during that time.
     static String input(List<String> command) {
         return command.stream().map(argument -> argument + "\0").collect(Collectors.joining());
     }
 
-    /// Returns the reason why no PAM session can be opened on this machine and what to do, if there is a problem.
+    /// If this machine cannot open a PAM session for the service, returns the reason and how to fix it.
     static Optional<String> problem(String service) {
         // Without the file, PAM would fall back to the service `other`.
         if (Files.notExists(SERVICES.resolve(service)))

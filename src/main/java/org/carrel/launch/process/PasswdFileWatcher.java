@@ -10,8 +10,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches for replacements of the machine's passwd and group files, and then updates the sessions' copies
-/// (`PasswdOverlay`). All sessions are also updated at startup, because the files may have been replaced earlier.
+/// Updates the sessions' copies of `/etc/passwd` and `/etc/group` whenever the machine's originals are replaced; see
+/// `PasswdOverlay`. The watcher also updates all copies when it starts, because it may have missed a replacement.
 final class PasswdFileWatcher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PasswdFileWatcher.class);
     private static final Set<String> FILES = Set.of("passwd", "group");
@@ -56,7 +56,7 @@ final class PasswdFileWatcher implements AutoCloseable {
         try {
             processControl.refreshPasswdFiles();
         } catch (IOException e) {
-            log.warn("could not update the passwd and group files inside running sessions because={}", e.toString());
+            log.warn("could not update the passwd and group files inside running sessions reason={}", e.toString());
         }
     }
 

@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.launch.process.SystemAccounts.Account;
 
-/// Builds the `/etc/passwd` and `/etc/group` files that a session sees. The user's entry comes first, followed by the
-/// machine's entries that have a different name and ID. In both formats, the name is the first field and the ID is the
-/// third (passwd(5), group(5)).
+/// Builds the `/etc/passwd` and `/etc/group` files that a session sees. The user's entry comes first, and the machine's
+/// entries follow. Entries that repeat the user's name or ID are left out. In both formats, the name is the first field
+/// and the ID is the third (passwd(5), group(5)).
 final class PasswdFiles {
     private PasswdFiles() {}
 
@@ -31,8 +31,9 @@ final class PasswdFiles {
         return named;
     }
 
-    /// Combines the user's existing entry with the machine's new entries.
-    /// @param before a file that this class built earlier
+    /// Rebuilds a session's passwd or group file from the machine's current entries, and keeps the user's own
+    /// entry.
+    /// @param before the content of the session's file, as this class built it earlier
     static String refresh(String before, String hostEntries) {
         return joined(before.lines().findFirst().orElse(""), hostEntries);
     }

@@ -16,12 +16,12 @@ import org.slf4j.LoggerFactory;
 /// Adds the session's user to the `/etc/passwd` and `/etc/group` that the session sees. Programs such as ssh, git over
 /// ssh and psql fail if the uid has no name.
 ///
-/// The two files are bind-mounted over the machine's files in a private mount namespace. This creates no system account
-/// and needs no name service module. Later mounts on the machine also appear in the session if mounts are shared, as
-/// they are with systemd.
+/// Each session has a private mount namespace, in which modified copies are bind-mounted over the two files. No system
+/// account or name service module is needed. If the machine uses shared mounts, as systemd does, the session still sees
+/// file systems that are mounted later.
 ///
-/// Programs such as useradd replace the machine's files, which removes the bind mounts. `remount` then restores them.
-/// Source: mount_namespaces(7), "Restrictions on mount namespaces" and its notes on rename(2).
+/// When a program such as useradd replaces the original files, the kernel removes the bind mounts. `remount` restores
+/// them. Source: mount_namespaces(7), "Restrictions on mount namespaces" and its notes on rename(2).
 final class PasswdOverlay {
     private static final Logger log = LoggerFactory.getLogger(PasswdOverlay.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -30,16 +30,18 @@ final class PasswdOverlay {
     private static final String GROUP = "group";
     private static final List<String> NAMESPACE = List.of("unshare", "--mount", "--propagation", "slave");
 
-    /// A script that mounts the files and runs the command. Mount errors are ignored, because a session without a
-    /// user name is better than no session.
+    /// A script that mounts the session's passwd and group files and then runs the session's command. Mount errors
+    /// are ignored, because a session without a user name is better than no session.
     private static final String MOUNT_SCRIPT = """
             { mount --bind "$1/.passwd" "$2/passwd" && mount --bind "$1/.group" "$2/group"; } 2>/dev/null
             shift 2
             exec "$@"
             """;
 
-    /// A script that restores the mounts. It does nothing in the host's namespace (`$3`), because the pid may have
-    /// been reused by another process.
+    /// A script that mounts the session's passwd and group files again, in the session's mount namespace.
+    ///
+    /// Carrel finds that namespace through a pid. If another process has reused the pid, the script may end up in
+    /// the host's namespace (`$3`). It then does nothing.
     private static final String REMOUNT_SCRIPT = """
             [ "$(readlink /proc/self/ns/mnt)" != "$3" ] || exit 0
             for file in passwd group; do
@@ -61,8 +63,8 @@ final class PasswdOverlay {
 
     /// Writes the session's passwd and group files.
     /// @param user the account as the session should see it
-    /// @return the command prefix that mounts the files and must run as root, or an empty list if mounting is not
-    ///     permitted
+    /// @return a command prefix that mounts the files. The prefix must run as root. If the machine does not allow
+    ///     bind mounts, the list is empty.
     List<String> prepare(SessionDirectory session, Account user) throws IOException, InterruptedException {
         if (!canMount()) return List.of();
         write(session, PASSWD, PasswdFiles.passwd(user, read(PASSWD)));

@@ -68,8 +68,8 @@ final class Proc {
         return read(pid, "stat").flatMap(line -> ProcStat.parse(pid, line));
     }
 
-    /// Returns the real uid of a process. The owner of `/proc/<pid>` is not used, because it is root for
-    /// non-dumpable processes.
+    /// Returns the real uid of a process. The owner of the directory `/proc/<pid>` would be unreliable, because
+    /// root owns that directory if the process is non-dumpable.
     static OptionalInt uid(long pid) {
         OptionalLong uid = number(pid, "status", "Uid:");
         return uid.isPresent() ? OptionalInt.of((int) uid.getAsLong()) : OptionalInt.empty();
@@ -85,7 +85,8 @@ final class Proc {
         });
     }
 
-    /// Returns the proportional set size, or the resident set size if the former is not readable.
+    /// Returns the process's proportional set size (PSS). If the PSS is not readable, returns the resident set
+    /// size.
     static long memoryBytes(long pid) {
         long kilobytes = number(pid, "smaps_rollup", "Pss:")
                 .orElseGet(() -> number(pid, "status", "VmRSS:").orElse(0));
@@ -161,8 +162,10 @@ final class Proc {
         }
     }
 
-    /// Returns the first number on the line that starts with the key. The first line is never matched, because in
-    /// `status` it contains the name that the process chose. Line feeds in that name are escaped.
+    /// Returns the number that follows `key` at the start of a line in `/proc/<pid>/<file>`.
+    ///
+    /// The search skips the first line. In the `status` file, that line contains a name that the process can choose
+    /// freely. The kernel escapes line feeds in the name, so the name cannot fake another line.
     private static OptionalLong number(long pid, String file, String key) {
         String text = read(pid, file).orElse("");
         int line = text.indexOf("\n" + key);
@@ -175,8 +178,8 @@ final class Proc {
     }
 
     private static Optional<String> read(long pid, String file) {
-        // These files are read every second for each session. `Files.readAllBytes` is slow here, because the files
-        // report no size and it then starts with a single byte.
+        // These files are read every second for each session. They report no size, so `Files.readAllBytes` would start
+        // by reading a single byte, which is slow.
         try (InputStream in = new FileInputStream(ROOT + "/" + pid + "/" + file)) {
             byte[] bytes = new byte[INITIAL_BUFFER_BYTES];
             int length = in.readNBytes(bytes, 0, bytes.length);

@@ -26,8 +26,8 @@ record ProcStat(
         return state == 'Z' || state == 'X' || state == 'x';
     }
 
-    /// Parses a line. A program's name can contain spaces and parentheses, so the fields are counted from the last
-    /// `)`.
+    /// Parses the content of `/proc/<pid>/stat`. The program's name is in parentheses, and can itself contain
+    /// spaces and parentheses. The other fields are therefore counted from the last `)`.
     /// @return the fields, or empty if the line is incomplete or malformed
     static Optional<ProcStat> parse(long pid, String line) {
         int open = line.indexOf('(');

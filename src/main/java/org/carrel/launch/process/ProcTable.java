@@ -23,8 +23,8 @@ final class ProcTable {
         this.takenAt = System.nanoTime() - validity.toNanos() - 1;
     }
 
-    /// Returns a session's processes, by the same rules as `SessionProcesses.of`. The snapshot is refreshed if the
-    /// leader has started or exited since the last scan.
+    /// Returns a session's processes, by the same rules as `SessionProcesses.of`. If the session's leader process
+    /// has started or exited since the last scan of `/proc`, the method scans again first.
     synchronized List<ProcStat> members(SessionLeader leader, String bootNow) throws IOException {
         if (!leader.boot().equals(bootNow)) return List.of();
         boolean isLeaderAlive = leader.isAlive(bootNow);
@@ -58,7 +58,8 @@ final class ProcTable {
 
     private static final class Row {
         private final ProcStat stat;
-        /// The process's session marker, which is read lazily. The outer optional is empty until then.
+        /// The session ID from the process's environment, if any. The outer optional stays empty until the
+        /// environment has been read.
         private Optional<Optional<SessionId>> marker = Optional.empty();
 
         Row(ProcStat stat) {

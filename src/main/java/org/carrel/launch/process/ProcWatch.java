@@ -22,13 +22,12 @@ import org.slf4j.LoggerFactory;
 
 /// Reads information about any user's processes from `/proc`. This class is not thread-safe.
 ///
-/// A process's creation time is computed as the current time minus the uptime plus its start time. The boot time in
-/// `/proc/stat` is truncated to seconds and would make a process appear up to a second older. The creation time is
-/// cached, so clock adjustments do not change it. Sources: proc(5), "/proc/uptime", "/proc/pid/stat" and
-/// "/proc/meminfo".
+/// The kernel reports a process's start time relative to boot. This class computes the boot time from the uptime,
+/// because `/proc/stat` truncates the boot time to whole seconds. Each process's start time is cached, so that clock
+/// adjustments do not change it. Sources: proc(5), "/proc/uptime", "/proc/pid/stat" and "/proc/meminfo".
 ///
-/// Only root can see the working directory of another user's process. The starter provides it for verified `rsession`
-/// processes.
+/// Only root can see the working directory of another user's process. For verified `rsession` processes, the privileged
+/// starter supplies that directory.
 final class ProcWatch implements OsMonitor {
     private static final int MAX_KERNEL_NAME_LENGTH = 15;
     private static final int MAX_COMMAND_LINE_BYTES = 4 << 10;
@@ -132,7 +131,8 @@ final class ProcWatch implements OsMonitor {
                 Proc.link(pid, "exe")));
     }
 
-    /// Restores a name that the kernel truncated, if the first command-line argument starts with that name.
+    /// Returns the full name of a process whose name the kernel may have truncated. If the program name on the
+    /// command line starts with `truncated`, that program name is the result.
     private static String fullName(String truncated, List<String> arguments) {
         if (truncated.length() < MAX_KERNEL_NAME_LENGTH || arguments.isEmpty()) return truncated;
         String first = arguments.getFirst();

@@ -12,7 +12,7 @@ import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 
 /// The operations on sessions' processes and files. They run either directly in this JVM (`LocalProcessControl`) or
-/// through the privileged starter (`StarterClient`). The contract test is `HandsContract`.
+/// through the privileged starter (`StarterClient`).
 interface ProcessControl extends AutoCloseable {
     SessionLeader start(ProcessSpec job) throws LaunchException, InterruptedException;
 
@@ -43,8 +43,8 @@ interface ProcessControl extends AutoCloseable {
 
     void forget(SessionId id) throws IOException;
 
-    /// Returns the `rsession` processes of the machine's RStudio Server, regardless of who started them, up to
-    /// `RSessions.MAX_PROCESSES`.
+    /// Returns the `rsession` processes of the machine's RStudio Server, regardless of who started them. The list
+    /// has at most `RSessions.MAX_PROCESSES` entries.
     List<RSession> rsessions() throws IOException;
 
     /// Returns the working directories of the `rsession` processes. Paths that are longer than

@@ -33,9 +33,10 @@ import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs sessions as detached local processes. Each session is led by a shim that records its exit status, and is found
-/// again through its `SessionLeader`. Sessions outlive Carrel however it exits, and do not receive Ctrl-C from Carrel's
-/// terminal.
+/// Runs sessions as detached local processes. A session's first process is a wrapper (`Shim`) that records the exit
+/// status. A `SessionLeader` identifies this wrapper, so that Carrel can find the session again.
+///
+/// Sessions keep running no matter how Carrel exits. They do not receive Ctrl-C from Carrel's terminal.
 public final class ProcessLauncher implements LocalLauncher, LocalProcesses, ForkingServers, ContainerHost {
     private static final Logger log = LoggerFactory.getLogger(ProcessLauncher.class);
 
@@ -58,24 +59,23 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
         return new ProcessLauncher(directories, LocalProcessControl.ofOneUid(directories, Cgroups.ofThisMachine()));
     }
 
-    /// Returns the reason why the current system user cannot limit sessions' memory and what to do, if there is a
-    /// problem.
+    /// If the current system user cannot limit the memory of sessions, returns the reason and how to fix it.
     public static Optional<String> memoryLimitProblem() throws IOException {
         return Cgroups.problemOnThisMachine();
     }
 
-    /// Returns the reason why homes cannot be replicated on this machine and what to do, if there is a problem.
+    /// If this machine cannot replicate home directories, returns the reason and how to fix it.
     public static Optional<String> replicationProblem() {
         return RsyncReplicas.installationProblem();
     }
 
-    /// Returns up to 10 reasons why users in the rule cannot use their system accounts on this machine, each with
-    /// advice.
+    /// Checks whether the users in `accounts` can use their system accounts on this machine. Returns up to 10
+    /// problems, each with advice.
     public static List<String> accountProblems(SystemAccountMapping accounts) {
         return SessionAccounts.problems(accounts);
     }
 
-    /// Returns the reason why the PAM service cannot be used on this machine and what to do, if there is a problem.
+    /// If this machine cannot use the PAM service, returns the reason and how to fix it.
     public static Optional<String> pamProblem(String service) {
         return PamSession.problem(service);
     }
@@ -90,14 +90,14 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
         return new ProcessLauncher(directories, processControl);
     }
 
-    /// Returns a launcher for sessions in the machine's RStudio Server. It shares this launcher's `ProcessControl`
-    /// and is usable until this launcher is closed.
+    /// Returns an `RSessionLauncher` for the machine's RStudio Server. The result shares this object's
+    /// `ProcessControl`, and stops working when this object is closed.
     public RSessionLauncher rsessionLauncher() {
         return new RSessionLauncher(directories, processControl);
     }
 
-    /// Returns a monitor for the machine's processes. It shares this launcher's `ProcessControl`, which may be
-    /// privileged, and is usable until this launcher is closed.
+    /// Returns a monitor for the machine's processes. The monitor shares this launcher's `ProcessControl` and its
+    /// privileges, and stops working when this launcher is closed.
     public OsMonitor watch(InstantSource time) {
         return new ProcWatch(time, processControl);
     }
@@ -114,8 +114,8 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
         return processControl.userFiles();
     }
 
-    /// A session gets a home only if the home belongs to the account that has the user's name. Call this method before
-    /// the first session starts.
+    /// Sets the registry that maps each user name to its current account. A session gets a home directory only if
+    /// the directory belongs to that account. Call this method before the first session starts.
     public void identifyUsersWith(Accounts registry) {
         accounts = registry;
     }
@@ -143,7 +143,7 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
         return processControl.userFiles().hungFiles();
     }
 
-    /// Listing connections needs no privileges, so this method does not use the starter.
+    /// Lists the connections without the privileged starter, because any user can read this information.
     @Override
     public List<Connection> connections() throws IOException {
         List<Connection> connections = new ArrayList<>();
@@ -276,7 +276,8 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
     }
 
     /// Returns whether a machine shutdown ended the session. A shutdown stops Carrel first and then signals the
-    /// remaining processes.
+    /// remaining processes. Carrel therefore sees such a session only after the reboot, with an exit status that
+    /// indicates a signal.
     private boolean wasKilledByShutdown(SessionLeader identity, int status) {
         return !identity.boot().equals(boot) && status > SIGNAL_EXIT_BASE;
     }

@@ -11,15 +11,15 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
-/// A process for `ProcessControl` to start. The constructor validates the values, so the starter also validates every
-/// request that it receives.
+/// A process for `ProcessControl` to start. The privileged starter builds this record from each start request, so the
+/// constructor's checks also protect the starter.
 /// @param argv the command, with 1 to 256 elements
-/// @param environment at most 200 variables, which must not include Carrel's session marker
+/// @param environment at most 200 variables. The variable `Shim.MARKER` is reserved for Carrel.
 /// @param directory the absolute working directory, or an empty string for the session's `tmp/`
 /// @param files the startup files; see `validateFiles`
 /// @param ownNetwork whether the process gets a private network that has only a loopback interface
-/// @param keepsFiles whether the session cannot start without the user's home
-/// @param account the account that currently has the user's name; see `HomeRequest`
+/// @param keepsFiles whether the session requires the user's home directory in order to start
+/// @param account the ID of the account that currently has this user name; see `HomeRequest`
 record ProcessSpec(
         SessionId id,
         Owner user,

@@ -29,10 +29,11 @@ import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Attaches sessions to the machine's already running `rserver`. Each account has one session, which is its `rsession`
-/// process. The server starts that process on the first request and again after it has suspended itself. This launcher
-/// starts nothing, so a handle only needs to identify the account. While no R process runs, the session counts as
-/// suspended.
+/// Attaches Carrel sessions to an RStudio Server (`rserver`) that is already running on this machine.
+///
+/// Each system account has one session, which corresponds to the account's `rsession` process. RStudio Server starts
+/// that process whenever a request needs it. While no `rsession` runs, the session counts as suspended. This launcher
+/// starts no processes, so its handles identify an account instead of a process.
 public final class RSessionLauncher implements Launcher, AttachedServer, GuestSessions, LocalProcesses {
     private static final Logger log = LoggerFactory.getLogger(RSessionLauncher.class);
 
@@ -120,8 +121,8 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
                 .toList();
     }
 
-    /// Returns the cached list of processes. All sessions share one scan, including callers that had to wait for
-    /// it.
+    /// Returns the cached `rsession` processes, and scans again if the cache has expired. Callers that wait during
+    /// a scan share its result.
     private List<RSession> cachedProcesses() throws IOException {
         long asked = System.nanoTime();
         synchronized (this) {
@@ -138,7 +139,8 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
         return cached;
     }
 
-    /// Returns an empty list. These processes have no Carrel marker, so only the journal records their sessions.
+    /// Returns an empty list, because an `rsession` process carries no Carrel session ID. Only the agent's journal
+    /// records these sessions.
     @Override
     public List<Found> scan() {
         return List.of();
@@ -190,7 +192,8 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
         return guests;
     }
 
-    /// Returns empty if the process has exited in the meantime.
+    /// Describes an `rsession` that a user started without Carrel. If the process has already exited, returns
+    /// empty.
     private Optional<Guest> guest(RSession session) {
         try {
             RSession.Use use = processControl.use(session);
@@ -209,9 +212,9 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
         return tracker.use(rsessions(parsed.uid()), processControl);
     }
 
-    /// Accumulates a session's CPU time across its R processes, so that the total never decreases. An account can
-    /// have several processes while one from an earlier server is still running. Concurrent callers share one
-    /// measurement.
+    /// Adds up the CPU time of a session's past and present R processes, so that the total never decreases. If an R
+    /// process survives a restart of RStudio Server, an account can have several R processes at once. Concurrent
+    /// callers share one measurement.
     private static final class UsageTracker {
         private final Map<RSession, Long> spent = new HashMap<>();
         private long exitedCpuNanos;
@@ -244,7 +247,8 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
         }
     }
 
-    /// A socket that belongs to root is reached through the starter. Any other endpoint is used directly.
+    /// If root owns RStudio Server's socket, returns the privileged starter's relay socket. Otherwise returns
+    /// `server` unchanged.
     @Override
     public Endpoint resolveEndpoint(Endpoint server) {
         if (!processControl.hasSeparateUids() || !(server instanceof Endpoint.Unix(var path)) || !isOwnedByRoot(path))
@@ -275,7 +279,8 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
                 : Optional.empty();
     }
 
-    /// Only the system's `rserver` may listen on the port, because requests to it contain the user's credentials.
+    /// Accepts only a system service, such as `rserver`, as the listener. Requests to the port contain the user's
+    /// credentials.
     @Override
     public Listener listener(Handle handle, Endpoint.Tcp endpoint) throws IOException {
         return LoopbackPorts.ofSystem(

@@ -24,17 +24,20 @@ import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds, measures and signals the `rsession` processes on this machine. A process name alone is not trusted. The
-/// process must belong to a personal account, and its executable must be in the directory of a system `rserver`. A
-/// server that was seen earlier also counts, because it may be restarting. This class is thread-safe.
+/// Finds, measures and signals the `rsession` processes on this machine. This class is thread-safe.
 ///
-/// R records its activity in files in the user's home (`RSessionProperties`). The user controls those files, so a shell
-/// with the user's privileges reads them.
+/// Any process can call itself `rsession`, so this class verifies each one. The process must belong to a personal
+/// system account. Its executable must be in the same directory as the system's `rserver`. That directory stays trusted
+/// after `rserver` exits, because `rserver` may be restarting.
+///
+/// R records its activity in files in the user's home (`RSessionProperties`). The user controls those files, so this
+/// class reads them through a shell that has only the user's privileges.
 final class RSessions {
     private static final Logger log = LoggerFactory.getLogger(RSessions.class);
 
     static final int MAX_PROCESSES = 2_000;
-    /// The maximum length of a reported path, which ensures that the paths of all processes fit into one message.
+    /// The maximum length of a reported working directory. With this limit, the directories of all `rsession`
+    /// processes fit into one response from the privileged starter.
     static final int MAX_PATH_BYTES = 1_500;
     private static final String SERVER = "rserver";
     private static final String SESSION = "rsession";
@@ -68,8 +71,8 @@ final class RSessions {
     private final String boot;
     private final Set<Path> installations = ConcurrentHashMap.newKeySet();
 
-    /// @param separateUids true if this process is root and sees all accounts' processes, false if it sees only
-    ///     those with its own uid
+    /// @param separateUids true if Carrel runs as root and sees the processes of all accounts. If false, Carrel
+    ///     sees only processes with its own uid.
     RSessions(boolean separateUids, int self, String boot) {
         this.separateUids = separateUids;
         this.self = self;
@@ -105,7 +108,8 @@ final class RSessions {
         return all;
     }
 
-    /// Records the directory of a system `rserver`, which also contains the `rsession` executable.
+    /// If the process is the system's `rserver`, remembers the directory of its executable. The genuine `rsession`
+    /// executable is in the same directory.
     private void recordInstallation(long pid) {
         var uid = Proc.uid(pid);
         if (uid.isEmpty()
@@ -146,8 +150,8 @@ final class RSessions {
                 && verify(session.pid()).filter(session::equals).isPresent();
     }
 
-    /// Sends a signal to the R process only, because R manages its own children. SIGKILL is also sent to all
-    /// descendants. Does nothing if the process has exited.
+    /// Sends a signal to the R process. SIGKILL also goes to all descendants. Other signals do not, because R
+    /// manages its own children. If R has exited, nothing happens.
     void signal(RSession session, Signal signal) throws IOException {
         if (!session.boot().equals(boot)) return;
         List<ProcStat> processTree = signal == Signal.KILL ? processTree(session) : List.of();
@@ -221,8 +225,9 @@ final class RSessions {
         }
     }
 
-    /// Returns the activity of the account's most recently used session that is marked as running.
-    /// @param now the current time. Timestamps in the future are ignored
+    /// Returns the activity of an account's most recently used R session. Only sessions whose status files say that
+    /// they are running count.
+    /// @param now the current time. Timestamps in the future are ignored.
     static Optional<Activity> newest(List<String> lines, Instant now) {
         Optional<Activity> newest = Optional.empty();
         Instant last = Instant.MIN;

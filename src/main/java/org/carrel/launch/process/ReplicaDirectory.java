@@ -18,8 +18,10 @@ import org.carrel.domain.home.SnapshotRetention;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.user.Owner;
 
-/// One user's replica and its snapshots. The directory belongs to root, so that the user's programs cannot replace
-/// its entries with links. Whatever is inside the entries is touched only with the user's rights.
+/// The directory that holds the replica of one user's home, and snapshots of that replica.
+///
+/// Root owns the directory, so that the user's programs cannot replace its subdirectories with links. Carrel accesses
+/// the user's files inside the subdirectories only with the user's rights.
 ///
 /// | name | content |
 /// |---|---|
@@ -28,21 +30,22 @@ import org.carrel.domain.user.Owner;
 /// | `incoming` | a transfer in progress |
 /// | `complete` | a finished transfer that is about to become `files` |
 /// | `returned` | files that are on their way into the user's home on this node |
-/// | `older/<date>` | replaced files that an earlier version of Carrel kept |
+/// | `older/<date>` | old versions of files, left by an earlier Carrel release |
 ///
-/// @param separateUids every user has a separate uid
+/// @param separateUids whether each user has a separate uid
 record ReplicaDirectory(Path root, Owner user, boolean separateUids, LocalHomeFiles.Owners owners) {
     static final String INCOMING = "incoming";
     static final String RETURNED = "returned";
 
-    /// A script that empties a directory. It changes the mode of directories only, because files may be hard-linked
-    /// from other snapshots.
+    /// A script that empties a directory, after making its subdirectories writable. The script never changes the
+    /// mode of a file, because other snapshots may share the file through a hard link.
     private static final String EMPTY_SCRIPT = """
             find "$1" -xdev -type d ! -perm -u+rwx -exec chmod u+rwx {} \\;
             exec find "$1" -xdev -mindepth 1 -delete
             """;
 
-    /// The path of the replica, which may be missing. If a crash interrupted `commit`, this is the new replica.
+    /// Returns the path of the replica, which may not exist. If a crash interrupted `commit` after the old replica
+    /// was moved away, returns the path of the newly transferred files.
     Path current() {
         Path files = root.resolve("files");
         Path complete = root.resolve("complete");
@@ -61,7 +64,7 @@ record ReplicaDirectory(Path root, Owner user, boolean separateUids, LocalHomeFi
         return directory;
     }
 
-    /// Makes the finished transfer the replica, and the previous replica a snapshot.
+    /// Replaces the replica with the files of the finished transfer. The previous replica becomes a snapshot.
     void commit(Instant now) throws IOException {
         Path complete = root.resolve("complete");
         if (Files.exists(complete)) rotate(now);
@@ -85,7 +88,8 @@ record ReplicaDirectory(Path root, Owner user, boolean separateUids, LocalHomeFi
         Files.move(files, snapshot(time), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Deletes expired snapshots and the remains of interrupted transfers, and this directory if nothing is left.
+    /// Deletes expired snapshots and the remains of interrupted transfers. If this directory is then empty, deletes
+    /// it too.
     void prune(Instant now) throws IOException, InterruptedException {
         for (Instant expired : SnapshotRetention.expired(snapshots(), now)) delete(snapshot(expired));
         delete(root.resolve(INCOMING));
@@ -96,8 +100,8 @@ record ReplicaDirectory(Path root, Owner user, boolean separateUids, LocalHomeFi
             if (HomesDirectory.content(directory) == Content.EMPTY) Files.delete(directory);
     }
 
-    /// Deletes the data of interrupted transfers that an earlier Carrel version left inside the replica (rsync(1),
-    /// `--delay-updates`).
+    /// Deletes rsync's temporary directories from the replica. An earlier Carrel version left them there when a
+    /// transfer was interrupted (rsync(1), `--delay-updates`).
     void deletePartialFiles() throws IOException, InterruptedException {
         if (Files.exists(current())) run("exec find \"$1\" -type d -name .~tmp~ -prune -exec rm -rf {} +", current());
     }

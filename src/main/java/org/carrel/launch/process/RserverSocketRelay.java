@@ -25,19 +25,21 @@ import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Relays connections to an `rserver` whose socket only root may open, as the `www-socket` option creates it
-/// (`ServerInit.cpp`). The relay listens next to the sessions' sockets and forwards bytes without inspecting them.
+/// Lets the unprivileged part of Carrel connect to RStudio Server's socket. With the `www-socket` option, RStudio
+/// Server creates a socket that only root may open (`ServerInit.cpp`). The relay forwards bytes without inspecting
+/// them, and accepts no other clients.
 ///
-/// Only the unprivileged part of Carrel may connect. The relay connects only to the socket that root configured, and
-/// only while root owns it. The socket may be in a world-writable directory, where a planted link could otherwise
-/// redirect root.
+/// The server's socket may be in a world-writable directory, where any user could replace it with a link. The relay
+/// therefore connects only to the configured path, and only if root owns the socket there.
 ///
-/// The relay's path is stable across restarts, because sessions store it. During a hot restart, the new process takes
-/// over the path. If the new process fails, the old process takes the path back.
+/// The relay's own socket is next to the sessions' sockets. Sessions store its path, so the path stays the same when
+/// Carrel restarts. During a hot restart, the new process takes over the path. If the new process fails, the old
+/// process takes the path back.
 final class RserverSocketRelay implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(RserverSocketRelay.class);
 
-    /// The connection limit. Each page uses one or two connections, and each terminal uses another.
+    /// The maximum number of relayed connections. Each open RStudio page uses one or two connections, and each
+    /// RStudio terminal uses one more.
     static final int MAX_CONNECTIONS = 1024;
 
     private static final int BUFFER_BYTES = 16 * 1024;
@@ -117,9 +119,7 @@ final class RserverSocketRelay implements Closeable {
             }
         } catch (IOException e) {
             log.error(
-                    "could not recreate the relay socket for RStudio Server server={} because={}",
-                    server,
-                    e.toString());
+                    "could not recreate the relay socket for RStudio Server server={} reason={}", server, e.toString());
         }
     }
 
@@ -156,7 +156,7 @@ final class RserverSocketRelay implements Closeable {
             } catch (IOException e) {
                 if (from.isOpen())
                     log.error(
-                            "could not accept a connection on the relay socket for RStudio Server because={}",
+                            "could not accept a connection on the relay socket for RStudio Server reason={}",
                             e.toString());
             }
         });
@@ -178,11 +178,12 @@ final class RserverSocketRelay implements Closeable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            log.debug("the connection to RStudio Server failed because={}", e.toString());
+            log.debug("the connection to RStudio Server failed reason={}", e.toString());
         }
     }
 
-    /// Connects to the server. On failure, sends the client a 503 response whose text the agent passes on.
+    /// Connects to RStudio Server. If that fails, sends the client a 503 response with the reason, so that the
+    /// agent can report the reason.
     private Optional<SocketChannel> connectUpstream(SocketChannel client) throws IOException {
         try {
             return Optional.of(open(server));
@@ -204,8 +205,8 @@ final class RserverSocketRelay implements Closeable {
         }
     }
 
-    /// Connects to the server's socket. The file is pinned, so that it cannot be replaced between the ownership
-    /// check and the connection.
+    /// Checks that root owns RStudio Server's socket, and connects to the socket. Both steps use the same file
+    /// descriptor, so that nobody can swap the file in between.
     private static SocketChannel open(String server) throws IOException {
         int pinned = NativeCalls.pin(server);
         try {
@@ -238,7 +239,7 @@ final class RserverSocketRelay implements Closeable {
         try {
             channel.close();
         } catch (IOException e) {
-            log.debug("could not close a connection because={}", e.toString());
+            log.debug("could not close a connection reason={}", e.toString());
         }
     }
 

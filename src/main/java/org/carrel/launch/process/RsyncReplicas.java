@@ -26,13 +26,14 @@ import org.carrel.launch.storage.ReplicaFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Transfers homes with rsync, which runs with the user's rights at both ends. The sending end is an rsync daemon that
-/// only lets its files be read (rsyncd.conf(5)), and the receiving end decides where everything is written. They talk
-/// over standard input and output, so no port is opened.
+/// Transfers home directories with rsync, which runs with the user's rights at both ends. The sender is a read-only
+/// rsync daemon (rsyncd.conf(5)). The receiver decides where the files are written. Both processes use standard input
+/// and output, so no port is opened.
 record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) implements ReplicaFiles {
     private static final Logger log = LoggerFactory.getLogger(RsyncReplicas.class);
     private static final Path RSYNC = Path.of("/usr/bin/rsync");
-    /// rsync accepts at most 20 directories to compare with, and the home is one of them.
+    /// The maximum number of folders to pass to `--compare-dest` in addition to the home directory. rsync accepts
+    /// at most 20 such directories in total.
     private static final int MAX_COMPARED_FOLDERS = 19;
     /// How long rsync may keep running after the other end has closed the connection.
     private static final Duration EXIT_GRACE_PERIOD = Duration.ofSeconds(5);
@@ -43,8 +44,10 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
     /// The exit status for files that vanished during the transfer, which is normal for a home that is in use.
     private static final int EXIT_VANISHED = 24;
 
-    /// The daemon's configuration. The uid is explicit, because a daemon that runs as root would otherwise switch
-    /// to "nobody". Symbolic links are not munged, because they could mislead only the receiver.
+    /// The configuration of the sending rsync daemon.
+    ///
+    /// It sets `uid`, because a daemon that runs as root would otherwise switch to `nobody`. It turns off `munge
+    /// symlinks`, because symbolic links are a risk only for the side that receives files.
     private static final String DAEMON_CONFIG = """
             uid = %CARREL_UID%
             use chroot = no
@@ -77,12 +80,14 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
             "--timeout=120",
             "--exclude=/.cache/");
 
-    /// A script that hard-links the files that are missing from a transfer (`$2`) from the previous replica (`$1`).
+    /// A script that fills the gaps in a transfer (`$2`). For each missing file, it creates a hard link to the
+    /// version in the previous replica (`$1`).
     private static final String KEEP_UNREADABLE =
             "exec rsync --recursive --links --perms --times --ignore-existing --link-dest=\"$1\" \"$1/\" \"$2/\"";
 
-    /// Writes the new files of a transfer to the disk; the other files are links to an earlier transfer. If there are
-    /// many new files, flushing the whole file system is much faster than flushing each.
+    /// A script that flushes the newly transferred files to disk. Unchanged files need no flush, because they are
+    /// hard links to files from an earlier transfer. If there are many new files, the script flushes the whole file
+    /// system, which is much faster.
     private static final String FLUSH = """
             [ "$(find "$1" -xdev -type f -links 1 | head -n 200 | wc -l)" -lt 200 ] || exec sync --file-system "$1"
             exec find "$1" -xdev -type f -links 1 -readable -exec sync {} +
@@ -117,7 +122,8 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
         return homes.resolve(user.value());
     }
 
-    /// The result is not checked here: the receiving end knows whether it got everything.
+    /// Sends the directory through an rsync daemon. The daemon's exit status is ignored, because the receiver knows
+    /// whether the transfer was complete.
     private void serve(Path directory, Owner user, InputStream from, OutputStream to) throws IOException {
         Path settings = homes.resolve(".rsyncd.conf");
         if (Files.notExists(settings) || !Files.readString(settings).equals(DAEMON_CONFIG))
@@ -146,7 +152,8 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
         try {
             String missing = receive(user, incoming, bytesPerSecond, options, from, to);
             if (!missing.isEmpty() && previous.exists()) replica.run(KEEP_UNREADABLE, replica.current(), incoming);
-            // A sender with a lineage has made this check itself. An earlier version of Carrel has not.
+            // Do not replace a replica with an empty home. A sender that reports a lineage has already checked this,
+            // but earlier Carrel versions do neither.
             if (label.lineage().isEmpty()
                     && previous.content() == Content.FILES
                     && HomesDirectory.content(incoming) == Content.EMPTY)
@@ -184,8 +191,9 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
         }
     }
 
-    /// Returns the options that skip files already in the home or in previously returned folders. This avoids
-    /// duplicates if both a former home and its replica are returned.
+    /// Returns the rsync options that skip files that the user already has, either in the home or in a folder of
+    /// recovered files. Carrel may recover both a former home and its replica, and the user would otherwise get the
+    /// same files twice.
     private static List<String> comparedWith(Path home) throws IOException {
         List<String> options = new ArrayList<>(List.of("--compare-dest=" + home));
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(home, "from * ????-??-?? ??.??*")) {
@@ -215,8 +223,8 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
         if (Files.notExists(directory.root())) homes.relabel(replica, HomeLabel.NONE);
     }
 
-    /// Receives the files and returns a description of those that could not be read, or an empty string if there
-    /// were none.
+    /// Receives files into `into`.
+    /// @return a description of the files that the sender could not read, or an empty string if there were none
     private String receive(
             Owner user, Path into, long bytesPerSecond, List<String> options, InputStream from, OutputStream to)
             throws IOException, InterruptedException {

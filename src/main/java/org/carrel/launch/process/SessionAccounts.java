@@ -9,10 +9,13 @@ import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.SystemAccounts.Account;
 
-/// Determines the system user for a user's sessions. This is the user's system account if the settings assign one, and
-/// otherwise a uid that Carrel assigns (`Uids`). A user keeps an assigned uid until their home is transferred
-/// (`HomeOwnershipTransfer`), even if the settings change. Sessions that belong to apps never run as a personal
-/// account.
+/// Determines the system user that runs a Carrel user's sessions.
+///
+/// If the settings map the user to a system account, the sessions run as that account. Otherwise Carrel allocates a uid
+/// (`Uids`). If the settings add a mapping later, the user keeps the allocated uid until `HomeOwnershipTransfer` has
+/// changed the owner of the user's files.
+///
+/// A session whose owner is an app never runs as a person's system account.
 /// @param homes the directory that contains the homes of users without a system account
 record SessionAccounts(SystemAccountMapping rule, Uids uids, Path homes) {
     private static final int MAX_LOOKUPS = 1_000;
@@ -43,8 +46,8 @@ record SessionAccounts(SystemAccountMapping rule, Uids uids, Path homes) {
         return own.map(Account::home).filter(home -> isBelow(homes, home)).orElse(homes.resolve(user.value()));
     }
 
-    /// Returns the problems with the accounts that the rule assigns. Only the first users in alphabetical order are
-    /// checked, because thousands of lookups could take minutes.
+    /// Returns the reasons why users cannot use the system accounts that `rule` assigns to them. Thousands of
+    /// lookups could take minutes, so only the first `MAX_LOOKUPS` users in alphabetical order are checked.
     static List<String> problems(SystemAccountMapping rule) {
         return rule.accounts().keySet().stream()
                 .filter(UserId::isWellFormed)

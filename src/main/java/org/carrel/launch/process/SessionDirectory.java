@@ -30,8 +30,8 @@ record SessionDirectory(Path directory, Path sockets) {
     static final Set<String> RESERVED = Set.of("log", "exit", "tmp", "written");
 
     static final int MODE_SESSION_ONLY = 0700;
-    /// The mode of the socket directory. The gateway's group may traverse it, and the setgid bit gives that group
-    /// to new sockets.
+    /// The mode of a session's socket directory. The gateway's group may traverse the directory. The setgid bit
+    /// makes new sockets belong to that group.
     static final int MODE_SESSION_AND_GATEWAY = 02710;
 
     static SessionDirectory of(Directories directories, SessionId id) {
@@ -72,16 +72,16 @@ record SessionDirectory(Path directory, Path sockets) {
         chmod(sockets, separateUids ? MODE_SESSION_AND_GATEWAY : MODE_SESSION_ONLY);
     }
 
-    /// Writes the standard input for a launch to a file that only the launcher can read. The caller deletes the
-    /// file after opening it.
+    /// Writes the text to a file that will be the standard input of a new process. Only the launcher can read the
+    /// file. The caller must delete the file after opening it.
     Path writeInput(String text) throws IOException {
         Path file = directory.resolve(".input");
         Files.deleteIfExists(file);
         return createFile(file, 0600, text);
     }
 
-    /// Atomically replaces a startup file. Only the launcher writes to this directory, so the existing file's owner
-    /// can be trusted.
+    /// Atomically replaces a startup file, and gives the new file the same owner as the old one. That owner can be
+    /// trusted, because only the launcher writes to the session's directory.
     void replace(String name, String text) throws IOException {
         Path file = directory.resolve(name);
         FileOwner owner = new FileOwner((int) Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS), (int)

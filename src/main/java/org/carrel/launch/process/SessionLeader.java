@@ -6,9 +6,9 @@ import java.util.Map;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 
-/// Identifies the leading process of a session. All fields must match before Carrel acts on a process, because a pid
-/// alone is not unique.
-/// @param pid the pid of the shim, which leads its process group and its Unix session; greater than 1
+/// Identifies the first process of a session, which is the wrapper shell from `Shim`. A pid can be reused, so all
+/// fields must match before Carrel acts on a process.
+/// @param pid the process ID, greater than 1. The process leads its process group and its Unix session.
 /// @param start the start time in clock ticks since boot, or 0 if the process exited before it could be inspected
 /// @param boot the machine's boot ID
 /// @param uid the owner of the process

@@ -6,13 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 
-/// Finds the processes of a session. These are the processes in the leader's process group or Unix session, and any
-/// others that have the session's marker variable.
+/// Finds the processes of a Carrel session. A process belongs to the session in either of these cases:
+///
+/// - It shares its process group or its Unix session with the `SessionLeader`.
+/// - Its environment variable `Shim.MARKER` contains the ID of the Carrel session.
 final class SessionProcesses {
     private SessionProcesses() {}
 
-    /// Returns the processes that have the session's uid, and either its process group or its marker. After the
-    /// leader has exited, only the marker counts, because the group ID may be reused.
+    /// Returns the session's processes. Each must have the session's uid. Each must also be in the leader's process
+    /// group, or have the session ID in its environment.
+    ///
+    /// After the leader has exited, the process group no longer counts, because the kernel may reuse the group's
+    /// ID.
     static List<ProcStat> of(SessionLeader leader, String bootNow) throws IOException {
         if (!leader.boot().equals(bootNow)) return List.of();
         boolean isLeaderAlive = leader.isAlive(bootNow);
@@ -43,8 +48,8 @@ final class SessionProcesses {
         return Proc.variable(pid, Shim.MARKER).filter(SessionId::isWellFormed).map(SessionId::new);
     }
 
-    /// Verifies that a pid still refers to the same process and that the process still belongs to the session. This
-    /// check runs after a pidfd has been opened.
+    /// Returns whether the pid still refers to the same process and that process still belongs to the session.
+    /// Before sending a signal, open a pidfd first and then call this method.
     static boolean isStillMember(ProcStat process, SessionLeader leader, String bootNow) {
         return Proc.stat(process.pid())
                 .filter(now -> now.start() == process.start() && belongs(now, leader, leader.isAlive(bootNow)))

@@ -12,12 +12,12 @@ import org.slf4j.LoggerFactory;
 record SessionSignals(String boot, Cgroups cgroups) {
     private static final Logger log = LoggerFactory.getLogger(SessionSignals.class);
 
-    /// How long to wait for the shim to start its program, and for the other processes to exit before the shim is
-    /// also killed.
+    /// The timeout for two waits that involve the session's wrapper shell (`Shim`). `send` waits for the wrapper to
+    /// start the program. `kill` waits for the other processes to exit before it kills the wrapper.
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-    /// How long the shim may take to record the exit of a killed program. On a busy machine, the shim has to wait
-    /// for a CPU.
+    /// How long the session's wrapper shell may take to record the exit status of a killed program. On a busy
+    /// machine, the shell has to wait for a CPU.
     private static final Duration EXIT_STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     /// How long to wait for killed processes. A process that survives longer is blocked in the kernel, for example
@@ -43,8 +43,8 @@ record SessionSignals(String boot, Cgroups cgroups) {
         };
     }
 
-    /// Sends a signal to all processes. If only the shim is running, waits briefly for the program to start,
-    /// because the shim ignores the signal.
+    /// Sends a signal to all processes of the session. The session's wrapper shell ignores the signal. If only that
+    /// shell is running, the method therefore first waits briefly for the program to start.
     private void send(SessionLeader leader, int signal) throws IOException {
         long deadline = System.nanoTime() + SHORT_WAIT.toNanos();
         List<ProcStat> members = SessionProcesses.of(leader, boot);
@@ -56,9 +56,11 @@ record SessionSignals(String boot, Cgroups cgroups) {
             NativeCalls.signal(member.pid(), signal, () -> SessionProcesses.isStillMember(member, leader, boot));
     }
 
-    /// Kills all processes of a session. The shim is spared at first, so that it can record the exit status. The
-    /// method repeats until no process is left, because processes can fork during a scan and the shim may only just
-    /// be starting the program.
+    /// Kills all processes of a session. The session's wrapper shell is killed last, so that it can record the exit
+    /// status.
+    ///
+    /// The method repeats until no process is left, because new processes can appear. A process may fork, or the
+    /// wrapper may be about to start the program.
     void kill(SessionLeader leader) throws IOException {
         // Timeouts are measured from when the signals were sent, because scanning a fork bomb can take a long time.
         OptionalLong firstKilled = OptionalLong.empty();

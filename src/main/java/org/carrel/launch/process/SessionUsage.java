@@ -29,8 +29,8 @@ final class SessionUsage {
         clocks.remove(id);
     }
 
-    /// Keeps the CPU time from decreasing. A child's time would otherwise be lost when a process outside the
-    /// session reaps the child.
+    /// Keeps a session's total CPU time from decreasing. The measured time drops when a process outside the session
+    /// reaps one of the session's processes.
     private static final class CpuClock {
         private long total;
         private long last;

@@ -11,17 +11,19 @@ import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to the starter that concurrent usage measurements share. All sessions are measured every few seconds,
-/// and each new connection costs the starter a thread and two name lookups, possibly on a directory server. The
-/// connection is closed when no caller is waiting for it.
+/// One connection to the privileged starter, shared by concurrent requests for sessions' resource usage. The connection
+/// closes when no request is waiting.
+///
+/// Sharing matters because Carrel measures every session every few seconds. Each new connection costs the starter a
+/// thread and two name lookups, which may go to a directory server.
 final class SharedStarterConnection {
     private final StarterConnection starter;
     private final Duration lockTimeout;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable SocketChannel channel;
 
-    /// @param lockTimeout how long to wait for the shared connection. After that, a separate connection is used,
-    ///     because the previous request may be blocked in the kernel
+    /// @param lockTimeout how long a caller waits for the shared connection before opening its own. The request
+    ///     that occupies the shared connection may be blocked in the kernel.
     SharedStarterConnection(StarterConnection starter, Duration lockTimeout) {
         this.starter = starter;
         this.lockTimeout = lockTimeout;
@@ -56,7 +58,7 @@ final class SharedStarterConnection {
             } catch (InterruptedIOException | ClosedChannelException givenUp) {
                 throw givenUp;
             } catch (IOException perhapsOld) {
-                // The connection may be stale, because the caller for which it was kept open may have timed out long
+                // The connection may be stale. It was kept open for a waiting caller, which may have timed out long
                 // ago.
                 disconnect();
             }

@@ -3,8 +3,8 @@ package org.carrel.launch.process;
 /// The shell scripts that wrap a session's program. They use POSIX sh, which every machine has and which needs only
 /// about 1 MB.
 final class Shim {
-    /// The environment variable that contains the session ID in each of the session's processes. It is trusted only
-    /// together with the uid.
+    /// The name of the environment variable that holds the session ID in each of a session's processes. Carrel
+    /// trusts the value only if the process also has the session's uid.
     static final String MARKER = "CARREL_SESSION";
 
     /// The first line that the shim writes to standard error.
@@ -13,9 +13,11 @@ final class Shim {
     /// The last line that the shim writes to standard error before redirecting it to the session's log.
     static final String READY = "carrel-shim-ready";
 
-    /// A script that runs with the launcher's privileges. It opens the exit status file, joins the cgroups, sets
-    /// limits and executes the command. Raising its own OOM score needs no privileges. The arguments are the exit
-    /// status file, the colon-separated cgroup files and the command.
+    /// A script that prepares a session's process with the launcher's privileges. The script opens the exit status
+    /// file, joins the cgroups, sets limits and executes the command. It also raises the process's out-of-memory
+    /// (OOM) score, which works without root.
+    ///
+    /// The arguments are the exit status file, the colon-separated cgroup files and the command.
     static final String SETUP_SCRIPT = """
             echo %s >&2
             exec 3>>"$1" || exit 97
@@ -30,9 +32,11 @@ final class Shim {
             exec "$@"
             """.formatted(STARTED);
 
-    /// A script for personal accounts that executes the command with the environment of the user's login shell. The
-    /// login shell's output is discarded, because standard error reports the progress of the launch. The arguments
-    /// are the shell and the command.
+    /// A script that executes a command in the environment of a personal system account's login shell. The
+    /// arguments are the shell and the command.
+    ///
+    /// Carrel reads the progress of the launch from standard error. The script discards the login shell's own
+    /// output, which would interfere with those messages.
     static final String LOGIN_SCRIPT = """
             shell=$1
             shift
@@ -40,13 +44,14 @@ final class Shim {
             exec "$shell" -l -c 'exec "$@" >&4 2>&5 4>&- 5>&-' carrel-login "$@"
             """;
 
-    /// A script that runs the program with the session's privileges and records its exit status. The program runs
-    /// in the foreground, because background jobs ignore SIGINT. `trap :` keeps the shim alive when its process
-    /// group is signaled, while the program gets the default handlers.
+    /// A script that runs the session's program as the session's user, and records the exit status. The arguments
+    /// are the umask (may be empty), the working directory, the socket directory (may be empty) and the command.
     ///
-    /// If a socket directory is given, the socket is made writable for the gateway's group as soon as it exists,
-    /// because a personal umask may prevent that. The arguments are the umask (may be empty), the working
-    /// directory, the socket directory (may be empty) and the command.
+    /// The program runs in the foreground, because background jobs ignore SIGINT. With `trap :`, the script
+    /// survives signals to its process group, and the program still gets the default signal handlers.
+    ///
+    /// A user's own umask may deny the gateway's group access to the program's socket. If a socket directory is
+    /// given, the script therefore waits for the socket and makes it group-writable.
     static final String SUPERVISE_SCRIPT = """
             [ -z "$1" ] || umask "$1"
             cd -- "$2" || exit 98

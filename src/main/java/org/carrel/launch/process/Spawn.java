@@ -17,16 +17,17 @@ import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts a session's process through a chain of programs that exec each other, so that the pid stays the same:
+/// Starts a session's process through a chain of programs. Each program execs the next, so the pid stays the same.
+/// Brackets mark optional steps:
+///
 /// `[systemd-run] -> sh -> setsid -> [PAM] -> [unshare] -> [passwd mounts] -> [nice] -> [setpriv] -> env -> [login
-/// shell -> env] -> sh`. The last shell is the shim.
+/// shell -> env] -> sh`
 ///
-/// Standard error is a pipe to Carrel until the shim reports that it is ready. Any earlier failure is therefore
-/// reported with its original message, and success is detected without relying on timing.
-///
+/// Carrel reads the chain's standard error until the last shell (`Shim`) writes a ready line. That line proves success
+/// without relying on timing. If an earlier step fails, Carrel reports that step's own error message.
 /// @param account the account that runs the process, with its home set to the session's home
 /// @param passwdMountPrefix the command prefix from `PasswdOverlay.prepare`
-/// @param pam the PAM session for a personal account, if the settings require one
+/// @param pam the PAM session for a personal system account, if the settings require one
 record Spawn(
         ProcessSpec job,
         SessionDirectory sessionDirectory,
@@ -40,19 +41,19 @@ record Spawn(
     private static final Logger log = LoggerFactory.getLogger(Spawn.class);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
-    /// The nice value of a starting session, which keeps it from slowing down running sessions. The priority is
-    /// restored when the session is ready.
+    /// The nice value of a session while it starts. The low priority avoids slowing down other sessions. Once the
+    /// session is ready, it gets the normal priority.
     private static final String NICENESS = "10";
 
     /// The shells that support `-l` and the syntax in `Shim.LOGIN_SCRIPT`.
     private static final Set<String> LOGIN_SHELLS = Set.of("sh", "bash", "dash", "ksh", "zsh");
 
-    /// The signals whose default handling is restored. If a shell started Carrel in the background, all its
-    /// descendants would otherwise ignore SIGINT and SIGQUIT.
+    /// The signals that are reset to their default handling for a session. If a shell starts Carrel in the
+    /// background, Carrel ignores SIGINT and SIGQUIT. Without the reset, sessions would inherit that behavior.
     private static final String RESET_SIGNALS = "HUP,INT,QUIT,TERM";
 
-    /// A script that enables the loopback interface in a new network namespace. If `ip` is missing, it uses Perl,
-    /// which Debian always has.
+    /// A script that enables the loopback interface in a new network namespace. If the `ip` command is missing, the
+    /// script uses Perl, which Debian always has.
     private static final String LOOPBACK_UP = """
             ip link set lo up 2>/dev/null || perl -MSocket -e 'socket(S,AF_INET,SOCK_DGRAM,0) or die $!;
               my $up=pack("a16 s x14","lo",0x41); ioctl(S,0x8914,$up) or die $!' || exit 96
@@ -82,8 +83,8 @@ record Spawn(
                 "--bounding-set=-all");
     }
 
-    /// Starts the process. If the wrapper that applies resource limits fails or times out, the process is started
-    /// without limits, because that is better for the user than no session.
+    /// Starts the session's process. If the wrapper that applies resource limits fails or times out, the method
+    /// tries again without limits. For the user, a session without limits is better than no session.
     SessionLeader run(String boot) throws IOException, LaunchException, InterruptedException {
         if (job.ownNetwork() && !separateUids)
             throw new LaunchException("the session needs a private network, which is available only if Carrel"
@@ -94,7 +95,7 @@ record Spawn(
                     ? "no response within " + enrollment.timeout().toSeconds() + " s"
                     : sanitize(attempt.errorOutput());
             log.warn(
-                    "could not apply resource limits; starting the session without limits session={} because={}",
+                    "could not apply resource limits; starting the session without limits session={} reason={}",
                     job.id(),
                     reason);
             attempt = attempt(List.of(), boot);
@@ -182,8 +183,11 @@ record Spawn(
         return isPersonalAccount() ? "--init-groups" : "--clear-groups";
     }
 
-    /// Returns the session's umask. With separate uids, group access is safe, because the group is either private
-    /// or, for sockets, the gateway's. A personal account may share its primary group, so it keeps its own umask.
+    /// Returns the session's umask, or an empty string to keep the account's own umask.
+    ///
+    /// A uid that Carrel assigned allows group access. This is safe, because its files belong to a private group
+    /// and its sockets belong to the gateway's group. A personal system account keeps its own umask, because other
+    /// users may share its primary group.
     private String umask() {
         if (isPersonalAccount()) return "";
         return separateUids ? "007" : "077";

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Deletes the working directories that a session's exited processes have left behind. Each directory's name ends with
-/// its process's pid. A directory is kept while any process has that pid.
+/// a pid. While any process has that pid, the directory is kept.
 ///
-/// Users control the content, so a shell with the session's privileges deletes it. The shell enters the directory,
-/// verifies that no symbolic link redirected it, and follows no links below it.
+/// The user controls these directories, so a shell deletes them with only the user's privileges. The shell enters their
+/// parent directory and verifies that the path contained no symbolic link. It also follows no links while deleting.
 final class StaleDirectoryCleaner {
     private static final Logger log = LoggerFactory.getLogger(StaleDirectoryCleaner.class);
     private static final Pattern NAMES = Pattern.compile("[a-z]{1,20}/[a-z]{1,20}");
@@ -44,8 +44,8 @@ final class StaleDirectoryCleaner {
 
     private StaleDirectoryCleaner() {}
 
-    /// @param tmp the session's temporary directory, whose parent only the launcher can write to
-    /// @param pathPrefix the path prefix of the directories; see `ForkingServers.sweep`
+    /// @param tmp the session's temporary directory. Only the launcher can write to its parent.
+    /// @param pathPrefix the path prefix of the directories to delete; see `ForkingServers.sweep`
     /// @param runAs the command prefix that switches to the session's user, or an empty list if no switch is needed
     static void remove(Path tmp, String pathPrefix, List<String> runAs) throws IOException {
         if (!NAMES.matcher(pathPrefix).matches())
@@ -59,7 +59,8 @@ final class StaleDirectoryCleaner {
         if (status != 0) log.warn("could not clean up temporary files directory={} status={}", directory, status);
     }
 
-    /// A quick check that avoids starting a shell unnecessarily. The script repeats the check.
+    /// Returns whether any working directory belongs to a process that has exited. This quick check avoids running
+    /// `REMOVE_SCRIPT` unnecessarily. The script checks each directory again.
     private static boolean hasStaleDirectories(Path directory, String name) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return false;
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, name + "[0-9]*")) {

@@ -10,8 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Captures up to `MAX_BYTES` bytes of a starting process's standard error, until the shim redirects the stream. The
-/// reader thread ends at the latest when the process exits.
+/// Captures the standard error of a session's process during the launch, up to `MAX_BYTES` bytes. The reader thread
+/// stops when the process redirects standard error to the session's log, or when the process exits.
 final class StartErrors {
     private static final int MAX_BYTES = 4096;
 
@@ -45,7 +45,8 @@ final class StartErrors {
         }
     }
 
-    /// Returns true if the shim has started or the stream has ended within the timeout.
+    /// Waits until the process writes `Shim.STARTED` or closes its standard error.
+    /// @return false if the timeout expires first
     boolean awaitStart(Duration timeout) throws InterruptedException {
         return started.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }

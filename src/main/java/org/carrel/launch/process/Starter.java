@@ -31,15 +31,14 @@ import org.carrel.launch.process.StarterMessages.Response;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The server of the privileged starter. It listens on a socket that only the unprivileged part of Carrel can open, and
-/// offers only the operations of `ProcessControl`.
+/// The server inside the privileged starter, which is the Carrel process that keeps root privileges. The server offers
+/// only the operations of `ProcessControl`. Only the unprivileged part of Carrel can open its socket.
 ///
-/// Requests are not trusted. Uids come from the starter's own file, and paths are built from IDs. The starter acts on a
-/// process only if it has a session uid and a matching identity, or if it is a verified `rsession` of a personal
-/// account (`RSessions`).
+/// The server does not trust requests. It takes uids from its own file, and builds paths from IDs. It acts only on
+/// processes that it has verified as part of a session or as a user's `rsession` (`RSessions`).
 ///
-/// Each of at most `MAX_CONNECTIONS` connections has its own thread and times out after `IDLE_TIMEOUT` without
-/// activity. Platform threads are used, so that a call that hangs in the kernel does not block other connections.
+/// Each connection has its own platform thread, so that a call that hangs in the kernel does not block other
+/// connections. `MAX_CONNECTIONS` and `IDLE_TIMEOUT` limit the connections.
 final class Starter implements AutoCloseable {
     static final int MAX_CONNECTIONS = 128;
     static final Duration IDLE_TIMEOUT = Duration.ofSeconds(150);
@@ -72,7 +71,7 @@ final class Starter implements AutoCloseable {
     }
 
     /// @param socket the socket path, in a directory that only root can write to
-    /// @param lock the lock file that all starters for these directories share
+    /// @param lock the file for `StartsLock`. All starters that manage the same sessions share this file.
     /// @param gateway the only user that may connect
     static Starter listen(LocalProcessControl processControl, Path lock, Path socket, FileOwner gateway)
             throws IOException {
@@ -109,7 +108,7 @@ final class Starter implements AutoCloseable {
             } catch (ClosedChannelException e) {
                 return;
             } catch (IOException e) {
-                log.error("privileged starter could not accept a connection because={}", e.toString());
+                log.error("privileged starter could not accept a connection reason={}", e.toString());
                 return;
             }
         }
@@ -132,12 +131,12 @@ final class Starter implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            log.warn("privileged starter lost a connection because={}", e.toString());
+            log.warn("privileged starter lost a connection reason={}", e.toString());
         }
     }
 
-    /// Handles one request. Returns true if the connection stays open, which is the case only after a measurement;
-    /// see `SharedStarterConnection`.
+    /// Handles one request, and returns whether the connection stays open. It stays open only after a successful
+    /// `Measure` request; see `SharedStarterConnection`.
     private boolean serveRequest(SocketChannel channel, InactivityWatchdog watchdog, boolean first)
             throws IOException, InterruptedException {
         Response response;
@@ -157,7 +156,7 @@ final class Starter implements AutoCloseable {
             response = new Response.Refused(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
             if (!first && e instanceof EOFException) return false;
-            log.warn("privileged starter could not handle a request because={}", e.toString());
+            log.warn("privileged starter could not handle a request reason={}", e.toString());
             response = new Response.Failed(String.valueOf(e.getMessage()));
         }
         StarterWire.writeResponse(channel, response);
@@ -254,7 +253,8 @@ final class Starter implements AutoCloseable {
         Response run(InputStream from, OutputStream to) throws IOException, InterruptedException;
     }
 
-    /// Runs a streaming operation. The stream is terminated even on failure, because the error response follows it.
+    /// Runs an operation that streams data to the client. The end-of-stream frame is sent even if the operation
+    /// fails, because the client reads the error response only after that frame.
     private static Response stream(SocketChannel client, InactivityWatchdog watchdog, StreamHandler handler)
             throws IOException, InterruptedException {
         try {
@@ -268,8 +268,8 @@ final class Starter implements AutoCloseable {
         }
     }
 
-    /// Starts the process unless the client has exited. The client's successor may already have scanned for
-    /// sessions and would never find this one.
+    /// Starts a session's process, unless the Carrel process that requested it has exited. A new Carrel process may
+    /// already have scanned for running sessions, and would never find a session that starts after the scan.
     private SessionLeader start(ProcessSpec job, Path home, SocketChannel client)
             throws IOException, LaunchException, InterruptedException {
         client.configureBlocking(false);
@@ -284,7 +284,7 @@ final class Starter implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            log.warn("could not close a connection because={}", e.toString());
+            log.warn("could not close a connection reason={}", e.toString());
         }
     }
 

@@ -16,7 +16,7 @@ import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
 
 /// Implements `ProcessControl` by sending requests to the privileged starter. If the starter is not running, every
-/// request fails with advice, and sessions keep running.
+/// request fails with a message that says how to recover. Running sessions are not affected.
 final class StarterClient implements ProcessControl {
     private final StarterConnection starter;
     private final SharedStarterConnection measurements;
@@ -54,7 +54,8 @@ final class StarterClient implements ProcessControl {
         starter.run(new Request.DeleteAllButLog(id));
     }
 
-    /// Connects through the starter, which filters the request with `ContainerEngineProxy`.
+    /// Connects to the container engine through the privileged starter, which filters the request with
+    /// `ContainerEngineProxy`.
     @Override
     public SocketChannel engine() throws IOException {
         SocketChannel channel = starter.connect();

@@ -16,9 +16,11 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
 
-/// Sends requests to the privileged starter, each over a new connection or over the `SharedStarterConnection`.
-/// Connection attempts are retried for a while, because a killed starter is restarted. If the starter stays down, every
-/// request fails with advice.
+/// Sends requests to the privileged starter. Each request uses a new connection, unless it comes from
+/// `SharedStarterConnection`.
+///
+/// A killed starter restarts automatically, so this class retries failed connection attempts for a while. If the
+/// starter stays down, every request fails with a message that says how to recover.
 final class StarterConnection implements AutoCloseable {
     /// The number of connection attempts, which take ten seconds in total.
     private static final int MAX_ATTEMPTS = 100;
@@ -103,8 +105,11 @@ final class StarterConnection implements AutoCloseable {
         return response;
     }
 
-    /// Connects to the starter, retrying refused connections. A connection is refused if the starter was killed and
-    /// left its socket behind or, on a virtual thread, if the backlog is full.
+    /// Connects to the privileged starter, and retries if the connection is refused. A refusal has two possible
+    /// causes:
+    ///
+    /// - The starter was killed and left its socket file behind.
+    /// - The socket's backlog is full, and the caller is a virtual thread.
     SocketChannel connect() throws IOException {
         for (int tries = 1; true; tries++) {
             SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);

@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.process.StarterMessages.Configuration;
 
-/// The entry point of the privileged starter, a separate JVM that root starts. It exits when its standard input closes,
-/// so it does not outlive its parent. Sessions keep running without it.
+/// The entry point of the privileged starter, a separate JVM that runs as root. The starter exits when its standard
+/// input closes, so it does not outlive the parent Carrel process. Sessions keep running without the starter.
 ///
-/// Standard input starts with a `Configuration`. All further input is ignored, because the parent has dropped root
-/// privileges by then.
+/// The parent writes one `Configuration` to the starter's standard input, and then drops root privileges. From then on
+/// the parent is not trusted, so the starter ignores all further data on standard input.
 public final class StarterMain {
     private StarterMain() {}
 

@@ -62,26 +62,30 @@ final class StarterMessages {
 
         record Forget(SessionId id) implements Request {}
 
-        /// The starter sends the archive as frames, followed by `Done`, or by `Packed` for a home that is in
-        /// use.
+        /// Requests an archive of the user's home directory. The starter sends the archive as `ChunkedBytes`
+        /// frames. If `inUse` is true, the final response is `Packed`. Otherwise it is `Done`.
         /// @param inUse whether sessions may be using the home; see `HomeFiles.packInUse`
         record Pack(Owner user, boolean inUse) implements Request {}
 
         /// The response is `FoundHomes`.
         record Homes() implements Request {}
 
-        /// The starter responds with `Done`, receives the archive as frames, and responds with `Done` again.
+        /// Replaces the user's home directory with an archive. The starter responds with `Done`, receives the
+        /// archive as `ChunkedBytes` frames, and responds with `Done` again.
         record Unpack(Owner user) implements Request {}
 
         record SetAside(Owner user) implements Request {}
 
-        /// Frames are exchanged in both directions, followed by the response `Done`.
+        /// Requests `ReplicaFiles.serve`. Both sides exchange `ChunkedBytes` frames, and then the starter
+        /// responds with `Done`.
         record ServeCopy(StoredCopy copy, Owner user) implements Request {}
 
-        /// Frames are exchanged in both directions, followed by the response `Done`.
+        /// Requests `ReplicaFiles.receive`. Both sides exchange `ChunkedBytes` frames, and then the starter
+        /// responds with `Done`.
         record ReceiveReplica(Owner user, HomeLabel label, long bytesPerSecond) implements Request {}
 
-        /// Frames are exchanged in both directions, followed by the response `Folder`.
+        /// Requests `ReplicaFiles.receiveIntoFolder`. Both sides exchange `ChunkedBytes` frames, and then the
+        /// starter responds with `Folder`.
         record ReceiveBeside(Owner user, String folder, long bytesPerSecond) implements Request {}
 
         record RestoreReplica(Owner user) implements Request {}

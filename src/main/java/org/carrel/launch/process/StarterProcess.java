@@ -17,11 +17,11 @@ import org.carrel.launch.process.StarterMessages.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts and stops the privileged starter from its parent process. The starter must be started before the parent drops
-/// root privileges. Closing this object stops only the starter.
+/// Launches and stops the privileged starter, a child process that keeps root privileges. Carrel must launch the
+/// starter before dropping its own privileges. Closing this object stops the starter, but not the users' sessions.
 ///
-/// The starter runs in its own Unix session, so that Ctrl-C does not kill it while Carrel is still stopping sessions.
-/// If the starter is killed, for example by the OOM killer, it is restarted.
+/// The starter is detached from the terminal, so that Ctrl-C does not kill it while Carrel is still stopping sessions.
+/// If the starter is killed, for example by the OOM killer, it restarts automatically.
 public final class StarterProcess implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StarterProcess.class);
     static final String LISTENING = "carrel-starter-listening";
@@ -31,9 +31,11 @@ public final class StarterProcess implements AutoCloseable {
     /// The system property that contains the path of the starter's AOT cache.
     private static final String CACHE_PROPERTY = "carrel.starter.aot";
 
-    /// A script that stays running as root and restarts the starter, which the unprivileged parent cannot do. The
-    /// starter's settings are kept in an unlinked file that disappears with the shell. If that file cannot be
-    /// created, the starter runs without supervision.
+    /// A script that restarts the privileged starter whenever the starter is killed. The script keeps running as
+    /// root. Carrel itself drops root privileges and could not restart the starter.
+    ///
+    /// The script keeps the starter's settings in an unlinked file, which disappears when the script exits. If that
+    /// file cannot be created, the starter runs once and is never restarted.
     private static final String SUPERVISOR_SCRIPT =
             """
             file=$(mktemp /run/carrel-starter.XXXXXX 2>/dev/null) || exec "$@"
@@ -47,7 +49,8 @@ public final class StarterProcess implements AutoCloseable {
             """.formatted(StarterSettingsFile.SAVE_VARIABLE, StarterSettingsFile.LOAD_VARIABLE);
 
     private static final String SOCKET_PREFIX = "starter-";
-    /// The startup timeout, which is long because a small single-board computer is very busy while it boots.
+    /// How long the privileged starter may take to begin listening. The timeout is long, because a small
+    /// single-board computer is very busy while it boots.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -59,8 +62,8 @@ public final class StarterProcess implements AutoCloseable {
         this.process = process;
     }
 
-    /// Launches the starter without waiting, so that it starts in parallel with its parent. The starter does
-    /// nothing until it receives its settings.
+    /// Launches the privileged starter and returns immediately, so that both JVMs initialize in parallel. The
+    /// starter does nothing until `configure` sends its settings.
     public static StarterProcess start() throws IOException {
         return start(cacheOptions());
     }
@@ -107,10 +110,11 @@ public final class StarterProcess implements AutoCloseable {
         return chosen == null || chosen.isEmpty() ? "C.UTF-8" : chosen;
     }
 
-    /// Sends the starter its settings. Call this method once, before dropping root privileges. The starter ignores
-    /// later input.
+    /// Sends the settings to the privileged starter. Call this method once, before dropping root privileges. The
+    /// starter ignores later calls.
     /// @param uids the file that records the users' uids
-    /// @param uid the uid that this process will have after dropping root privileges, together with `gid`
+    /// @param uid the uid that this process will have after dropping root privileges
+    /// @param gid the gid that this process will have after dropping root privileges
     public synchronized void configure(Directories directories, Path uids, int uid, int gid) throws IOException {
         Path own = ownSocket(directories.run());
         Configuration configuration = new Configuration(
@@ -127,21 +131,24 @@ public final class StarterProcess implements AutoCloseable {
         try {
             StarterWire.set(process.getOutputStream(), configuration);
         } catch (IOException exited) {
-            log.warn("privileged starter exited before it received its settings because={}", exited.toString());
+            log.warn("privileged starter exited before it received its settings reason={}", exited.toString());
         }
         socket = Optional.of(own);
     }
 
-    /// Returns the JVM options for the starter's AOT cache. Every startup as root waits for the starter, which then
-    /// runs as long as Carrel. It has its own small cache, because Carrel's cache would load all of Carrel's
-    /// classes. Without a cache, it starts more slowly.
+    /// Returns the JVM options for the privileged starter's ahead-of-time (AOT) cache. Carrel waits for the starter
+    /// at every launch as root, and the cache shortens that wait.
+    ///
+    /// The starter has its own small cache. With Carrel's main cache, the starter would keep all of Carrel's
+    /// classes in memory for as long as Carrel runs.
     private static List<String> cacheOptions() {
         String cache = System.getProperty(CACHE_PROPERTY);
         return cache == null ? List.of() : List.of("-Xlog:aot*=off", "-Xlog:cds*=off", "-XX:AOTCache=" + cache);
     }
 
-    /// Returns a socket path that is unique to this process, because two starters run during a hot restart. Also
-    /// deletes the sockets of processes that have exited.
+    /// Returns the socket path for this Carrel process's starter. The path includes the pid, because the old and
+    /// the new process each have a starter during a hot restart. Also deletes the sockets of Carrel processes that
+    /// have exited.
     private static Path ownSocket(Path run) throws IOException {
         if (Files.isDirectory(run))
             try (DirectoryStream<Path> sockets = Files.newDirectoryStream(run, SOCKET_PREFIX + "*.sock")) {
@@ -186,7 +193,8 @@ public final class StarterProcess implements AutoCloseable {
         else System.err.println(line);
     }
 
-    /// Reads the next line. Returns empty if the starter has exited or was killed after the timeout.
+    /// Reads the next line of the privileged starter's output. Returns empty if the starter has exited, or was
+    /// killed for exceeding `START_TIMEOUT`.
     private static Optional<String> readLine(BufferedReader output) {
         try {
             return Optional.ofNullable(output.readLine());

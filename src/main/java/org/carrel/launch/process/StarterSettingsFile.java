@@ -9,9 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.launch.process.StarterMessages.Configuration;
 
-/// Saves the settings that the starter received while its parent process was still root. If the starter is killed, its
-/// replacement reads the saved settings, because the parent has dropped root privileges by then and is no longer
-/// trusted.
+/// Keeps the privileged starter's settings in a file, in case the starter is killed and restarted.
+///
+/// The first starter receives the settings from Carrel while Carrel still runs as root. Carrel then drops root
+/// privileges and is no longer trusted to supply settings. A restarted starter therefore reads the file.
 final class StarterSettingsFile {
     /// The environment variable that names the file in which the first starter saves the settings.
     static final String SAVE_VARIABLE = "CARREL_STARTER_KEEP";

@@ -33,11 +33,9 @@ import org.carrel.launch.process.StarterMessages.Configuration;
 import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
 
-/// The wire format between the starter and its parent. A connection normally carries one request and one response. File
-/// transfers add frames; see `ChunkedBytes`.
-///
-/// The codec is handwritten, because it runs as root and at every startup. An object mapper would use reflection on
-/// untrusted input and would take a tenth of a second to initialize in each process.
+/// The wire format between the privileged starter and its parent Carrel process. A connection normally carries one
+/// request and one response. File transfers add frames; see `ChunkedBytes`. Both processes run the same build, so the
+/// format has no version.
 ///
 /// | Element | Encoding |
 /// |---|---|
@@ -47,8 +45,10 @@ import org.carrel.launch.process.StarterMessages.Response;
 /// | list, map | 4-byte count, then the elements or key-value pairs |
 /// | boolean | 1 byte, 0 or 1 |
 ///
-/// Both ends run the same build, so the format has no version. Readers throw `IOException` for a malformed message and
-/// `IllegalArgumentException` for an invalid field value.
+/// The codec is handwritten for two reasons. An object mapper would apply reflection to untrusted input as root. It
+/// would also add a tenth of a second to the startup of each process.
+///
+/// Readers throw `IOException` for a malformed message and `IllegalArgumentException` for an invalid field value.
 final class StarterWire {
     static final int MAX_REQUEST_BYTES = 1024 * 1024;
     static final int MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
@@ -553,8 +553,8 @@ final class StarterWire {
         return list;
     }
 
-    /// Reads an element count. Each element takes at least four bytes, so the count is checked against the
-    /// remaining data.
+    /// Reads the number of elements in a list or map. Rejects a count that cannot fit into the remaining data,
+    /// given that each element takes at least four bytes.
     private static int count(ByteBuffer in) throws IOException {
         int count = in.getInt();
         if (count < 0 || count > in.remaining() / 4)

@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Prevents a scan for running sessions from overlapping with a session start, even a start in another starter process.
-/// The starter of a killed Carrel process may still be starting a session while the next Carrel process scans for
-/// sessions to adopt.
+/// Prevents a scan for running sessions from overlapping with the launch of a session.
 ///
-/// Each start locks one byte of a file, and a scan locks the whole file. These are POSIX locks, which the kernel
+/// The lock works across processes. After Carrel is killed, its privileged starter may still be launching a session
+/// while the next Carrel process is already scanning.
+///
+/// Each launch locks one byte of a file, and a scan locks the whole file. These are POSIX locks, which the kernel
 /// releases when their process exits.
 final class StartsLock implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StartsLock.class);
-    /// The lock timeout, which is longer than any start takes.
+    /// How long to wait for the lock. The timeout is longer than any session takes to launch.
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     private static final long STEP_MILLIS = 20;
@@ -31,7 +32,8 @@ final class StartsLock implements AutoCloseable {
     private final ReentrantReadWriteLock localLock = new ReentrantReadWriteLock();
     private final AtomicLong starts = new AtomicLong();
     private final FileChannel file;
-    /// Whether the disk is not writable. No session can start in that case, and only shared locks are available.
+    /// Whether the lock file is open read-only because its disk is not writable. The file then supports only shared
+    /// locks, but no session can start either.
     private final boolean readOnly;
 
     private StartsLock(FileChannel file, boolean readOnly) {
@@ -65,7 +67,7 @@ final class StartsLock implements AutoCloseable {
         }
     }
 
-    /// Runs a scan after waiting up to 40 seconds for all starts in progress.
+    /// Waits up to 40 seconds for all session launches in progress, and then runs the scan.
     <T, E extends Exception> T runScan(Work<T, E> scan) throws IOException, InterruptedException, E {
         localLock.writeLock().lock();
         try (FileLock lock = lockWholeFile()) {
@@ -90,8 +92,10 @@ final class StartsLock implements AutoCloseable {
         return lock;
     }
 
-    /// Waits up to 40 seconds for this process's starts, because closing the file would release their locks and let
-    /// a scan overlap with them. No start is possible afterward.
+    /// Closes the lock file, after which this process cannot launch sessions.
+    ///
+    /// The method first waits up to 40 seconds for this process's launches in progress. Closing the file earlier
+    /// would release their locks, and another process could scan before they finish.
     @Override
     public void close() throws IOException {
         boolean acquired = false;

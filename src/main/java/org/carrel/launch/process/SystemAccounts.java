@@ -73,7 +73,7 @@ final class SystemAccounts {
     }
 
     /// Returns the account, or empty if no account has this name.
-    /// @throws IOException if the name service fails, so that it is unknown whether the account exists
+    /// @throws IOException if the name service fails. The account may or may not exist.
     @SuppressWarnings("restricted")
     static Optional<Account> find(String name) throws IOException {
         return Libc.callIo(arena -> {

@@ -10,22 +10,24 @@ import java.util.Optional;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 
-/// Runs each session in a transient systemd scope outside Carrel's service. The limits then apply to that session
-/// alone, and stopping the service does not affect the session. Child groups of the service would prevent systemd from
-/// restarting it (docs/adr/0041). Sources: systemd-run(1), systemd.scope(5), systemd.resource-control(5) and systemd's
-/// CGROUP_DELEGATION.md.
+/// Runs each session in its own transient systemd scope, outside Carrel's systemd service. Each session then has its
+/// own resource limits, and keeps running when the service stops. If the sessions' cgroups were inside the service,
+/// systemd could not restart the service (docs/adr/0041).
+///
+/// Sources: systemd-run(1), systemd.scope(5), systemd.resource-control(5) and systemd's CGROUP_DELEGATION.md.
 /// @param group the root cgroup of the systemd manager
-/// @param user the runtime directory of a per-user manager, or empty for the system manager
+/// @param user the runtime directory of a per-user systemd manager, or empty for the system manager
 record SystemdScopes(Path group, Optional<Path> user) {
-    /// The timeout for creating a scope. That normally takes about 20 ms, but the timeout is long because an
-    /// overloaded machine needs the limits most.
+    /// The timeout for creating a systemd scope, which normally takes about 20 ms. After a timeout, the session
+    /// runs without resource limits. An overloaded machine is slow but needs the limits most, so the timeout is
+    /// long.
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final String RUN = "/usr/bin/systemd-run";
     private static final String SLICE = "carrel.slice";
 
-    /// The targets after which Carrel's service is ordered, in the system manager and in a per-user manager. They
-    /// stay active while the manager runs.
+    /// A systemd target that starts before Carrel's service and stays active while systemd runs. `USER_TARGET` is
+    /// the equivalent for a per-user systemd manager.
     private static final String SYSTEM_TARGET = "remote-fs.target";
 
     private static final String USER_TARGET = "basic.target";
@@ -35,8 +37,8 @@ record SystemdScopes(Path group, Optional<Path> user) {
         return Files.isDirectory(run.resolve("systemd/system"));
     }
 
-    /// Returns the systemd manager to use, if there is one. An ordinary user's manager is not used if it would stop
-    /// the sessions when that user logs out.
+    /// Finds a systemd manager that can create scopes for sessions. Root uses the system manager. Any other user
+    /// needs a per-user manager that keeps the sessions running after that user logs out.
     static Optional<SystemdScopes> find(Path mount, Path own, Machine machine) {
         if (!Files.isExecutable(Path.of(RUN))) return Optional.empty();
         if (machine.uid() == 0) return Optional.of(new SystemdScopes(mount, Optional.empty()));
@@ -50,15 +52,15 @@ record SystemdScopes(Path group, Optional<Path> user) {
         return Optional.of(new SystemdScopes(group, Optional.of(runtime)));
     }
 
-    /// Returns a command prefix that runs the command in a new scope. The scope is removed when its last process
-    /// exits.
+    /// Returns a command prefix that runs a command in a new systemd scope. The scope is removed when its last
+    /// process exits.
     ///
-    /// `Delegate` allows processes that were forked from another session to be moved into the scope. It also keeps
-    /// an OOM kill of one process from stopping the whole scope.
+    /// The property `Delegate` lets Carrel move a process into the scope after another session has forked that
+    /// process. It also keeps the scope running if the OOM killer kills one process.
     ///
-    /// `Before` orders a shutdown so that Carrel stops first, then the target, then the sessions. Carrel therefore
-    /// does not see the sessions die. Ordering directly against Carrel's service could deadlock, with a starting
-    /// session and a stopping Carrel waiting for each other.
+    /// The property `Before` names a systemd target. When the machine shuts down, systemd stops Carrel, then that
+    /// target, and then the sessions. Carrel therefore does not see the sessions die. Naming Carrel's service
+    /// instead could cause a deadlock between a session that is starting and a service that is stopping.
     List<String> commandPrefix(SessionId id, ResourceLimits limits) {
         List<String> arguments = new ArrayList<>();
         user.ifPresent(runtime -> arguments.addAll(List.of("/usr/bin/env", "XDG_RUNTIME_DIR=" + runtime)));
@@ -94,7 +96,8 @@ record SystemdScopes(Path group, Optional<Path> user) {
 
     /// @param uid the uid that starts the sessions
     /// @param run the runtime directory, normally `/run`
-    /// @param lingering the file whose existence means that the user's manager keeps running after logout
+    /// @param lingering the user's linger file. If this file exists, the user's systemd manager keeps running after
+    ///     logout.
     record Machine(int uid, Path run, Path lingering) {
         static Machine current() throws IOException {
             Path lingering = Path.of("/var/lib/systemd/linger", System.getProperty("user.name"));

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Removes what a uid has left outside its session directories, before the uid is reused. This covers stray processes
-/// and files in world-writable directories.
+/// Prepares a uid for reuse. The cleanup kills the uid's remaining processes, and deletes the uid's files in
+/// world-writable directories such as `/tmp`.
 final class UidCleanup {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String REMOVE_SCRIPT = """

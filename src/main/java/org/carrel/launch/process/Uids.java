@@ -24,11 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Assigns each user a permanent uid without creating a system account. The assignments are stored in a file with lines
-/// of the form `user uid`. Only starters write the file. They lock it, because several Carrel instances on one machine
-/// may share it.
+/// of the form `user uid`.
+///
+/// Only the privileged starter writes the file. Several Carrel instances on one machine may share the file, so each
+/// write takes a lock.
 final class Uids {
-    /// The first uid of the range. The range lies between regular users (from 1000) and containers' subordinate
-    /// uids (from 100,000). It avoids systemd's dynamic users (61184 to 65519) and nobody (65534).
+    /// The first uid that Carrel assigns. Carrel's range lies between regular users (from 1000) and containers'
+    /// subordinate uids (from 100,000). The range avoids systemd's dynamic users (61184 to 65519) and the user
+    /// `nobody` (65534).
     static final int FIRST = 70_000;
 
     static final int LAST = 79_999;
@@ -46,8 +49,8 @@ final class Uids {
         this(file, Optional.empty());
     }
 
-    /// @param copy the path of a local copy, because the file server that stores the file may be unavailable when
-    ///     Carrel starts
+    /// @param copy where to keep a local copy of `file`. The original may be on a file server that is unavailable
+    ///     when Carrel starts.
     Uids(Path file, Optional<Path> copy) {
         this.file = file;
         this.copy = copy;
@@ -65,8 +68,8 @@ final class Uids {
         writeCopy();
     }
 
-    /// Loads the local copy, which is used until the real file can be read. This method does not access the file
-    /// server.
+    /// Loads the uid assignments from this node's local copy, without accessing the file server. These assignments
+    /// apply until the original file can be read.
     void readCopy() {
         if (copy.isEmpty() || Files.notExists(copy.get())) return;
         try {
@@ -74,7 +77,7 @@ final class Uids {
         } catch (IOException | IllegalArgumentException damaged) {
             log.warn(
                     "could not read this node's copy of the uid mapping file, so"
-                            + " the users' uids are not known yet file={} because={}",
+                            + " the users' uids are not known yet file={} reason={}",
                     file,
                     damaged.toString());
         }
@@ -90,7 +93,7 @@ final class Uids {
             if (Files.notExists(copy.get()) || !Arrays.equals(Files.readAllBytes(copy.get()), text))
                 AtomicFile.replace(copy.get(), text, "rw-r--r--");
         } catch (IOException full) {
-            log.warn("could not write this node's copy of the uid mapping file because={}", full.toString());
+            log.warn("could not write this node's copy of the uid mapping file reason={}", full.toString());
         }
     }
 
@@ -120,7 +123,7 @@ final class Uids {
         return Optional.ofNullable(uids.get(user));
     }
 
-    /// Returns the user's uid after reloading the file if another process has changed it.
+    /// Returns the user's uid. If another process has changed the uid file, reloads the file first.
     Optional<Integer> current(Owner user) throws IOException {
         if (Files.exists(file) && !Files.getLastModifiedTime(file).equals(readAt)) read();
         return cached(user);
@@ -164,8 +167,10 @@ final class Uids {
         }
     }
 
-    /// Marks the uid as being released. A second concurrent cleanup is rejected, because it could kill the
-    /// processes of the uid's next user.
+    /// Records that the user's uid is being released, and returns that uid.
+    ///
+    /// If a release is already in progress, the method fails. The first release could free the uid for a new user,
+    /// and the second release would then kill that user's processes.
     private synchronized Optional<Integer> markReleasing(Owner user) throws IOException {
         Optional<Integer> uid = Optional.ofNullable(uids.get(user));
         if (uid.isPresent() && !releasing.add(user))
@@ -212,9 +217,13 @@ final class Uids {
     }
 
     /// Finds an unused uid.
-    /// @param isVisitor whether the uid is for a visitor. Visitors' uids are reused, and a random choice delays
-    ///     reuse until stray files are gone. They come from the upper half of the range, because releasing a uid
-    ///     kills its processes, and another Carrel instance with its own file assigns the lower uids
+    ///
+    /// A visitor's uid is later released and reused. Visitors therefore get a random uid, which gives stray files
+    /// time to disappear before the reuse.
+    ///
+    /// Visitors' uids also come from the upper half of the range. Another Carrel instance on this machine may
+    /// assign the lower uids independently. Releasing one of those uids would kill that instance's processes.
+    /// @param isVisitor whether the uid is for an anonymous visitor
     private int findFreeUid(boolean isVisitor) throws IOException {
         Set<Integer> taken = new HashSet<>(uids.values());
         taken.addAll(localUids());
@@ -229,8 +238,8 @@ final class Uids {
         throw new IOException("all uids from " + FIRST + " to " + LAST + " are in use");
     }
 
-    /// Returns the uids in `/etc/passwd`. Directory services are queried only for individual uids, because listing
-    /// their accounts can take minutes.
+    /// Returns the uids in `/etc/passwd`. Accounts from directory services such as LDAP are left out, because
+    /// listing them can take minutes. The caller looks up each candidate uid there instead.
     private static Set<Integer> localUids() throws IOException {
         Set<Integer> uids = new HashSet<>();
         for (String line : Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1)) {

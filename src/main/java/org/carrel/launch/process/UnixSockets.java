@@ -29,7 +29,8 @@ import java.util.List;
 /// ```
 @SuppressWarnings("restricted")
 final class UnixSockets {
-    /// @param path the bound path, which for an accepted connection is its listener's path
+    /// @param path the path to which the socket is bound. An accepted connection has the path of its listening
+    ///     socket.
     /// @param inode the socket's inode, as shown in `/proc/<pid>/fd`
     /// @param peer the inode of the other end, or 0 if that end is closed
     record NamedSocket(String path, boolean listens, long inode, long peer) {}

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Collects the files that `tar --create --ignore-failed-read` left out, from its standard error. With that option, the
-/// exit status does not show them.
+/// Reads tar's standard error to find the files that tar could not add to an archive. With `--ignore-failed-read`,
+/// tar's exit status does not reveal that files are missing.
 final class UnreadableFiles implements Consumer<String> {
     static final int MAX_NAMED = 20;
     private static final int MAX_MESSAGE_LENGTH = 500;
 
-    /// Warnings that are normal in a directory that is in use. Any other message counts as a missing file.
+    /// Matches the warnings that tar normally prints for a directory that is in use. Any other message is taken to
+    /// mean that a file is missing from the archive.
     private static final Pattern HARMLESS = Pattern.compile(".*: (file changed as we read it|socket ignored"
             + "|File removed before we read it|File shrank by \\d+ bytes?; padding with zeros"
             + "|Warning: Cannot \\w+: No such file or directory)");

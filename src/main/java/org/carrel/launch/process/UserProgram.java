@@ -18,16 +18,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/// A program that accesses a user's files with that user's privileges, because the user could have crafted the files to
-/// attack root. The program runs at a lower priority than sessions. The first `MAX_ERROR_BYTES` bytes of its standard
-/// error are kept.
+/// An external program, such as tar, that accesses a user's files with that user's privileges. If the program ran as
+/// root, the user could exploit it with specially prepared files.
+///
+/// The program runs at a lower priority than sessions. This class keeps the first `MAX_ERROR_BYTES` bytes of the
+/// program's standard error.
 final class UserProgram implements AutoCloseable {
     private static final int MAX_ERROR_BYTES = 2000;
     /// The maximum line length, which is enough for a message that contains the longest possible path.
     private static final int MAX_LINE_BYTES = 20_000;
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
-    /// How long to wait for a killed program to exit. It takes longer only if its disk hangs.
+    /// How long to wait for a killed program to exit. A program exceeds this time only if it is blocked on an
+    /// unresponsive disk.
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(1);
 
     private final String name;
@@ -113,7 +116,8 @@ final class UserProgram implements AutoCloseable {
         if (!process.waitFor(timeout)) process.destroy();
     }
 
-    /// Waits until every line of the ended program's standard error has been passed on.
+    /// Waits until the `errorLines` callback has received all of the program's standard error. Call this method
+    /// after the program has exited.
     void awaitErrorLines() throws IOException, InterruptedException {
         try {
             errorOutput.get(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -19,15 +19,16 @@ import org.carrel.session.WrittenFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Saves the files that an ended session wrote to its working copy, before the copy is deleted. The files are read with
-/// the session's own privileges, so a symbolic link cannot expose other files.
+/// Saves the files that a session wrote to its working copy of an app. This happens after the session ends and before
+/// the working copy is deleted. The files are read with the session's own privileges, so a symbolic link cannot expose
+/// other users' files.
 /// @param separateUids whether each user has a separate uid
 /// @param gateway the system user who must be able to read the result
 record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gateway) {
     private static final Logger log = LoggerFactory.getLogger(WrittenFileCollector.class);
     private static final int TIMEOUT_SECONDS = 20;
     private static final int MAX_NAMES = 50;
-    /// A size limit that even an empty file exceeds.
+    /// A size limit that even an empty file exceeds, so that only file names are collected.
     private static final int NO_CONTENT = -1;
 
     private interface Step {
@@ -38,9 +39,10 @@ record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gat
         void writeTo(OutputStream to) throws IOException, InterruptedException;
     }
 
-    /// Saves the files, and empties the session's directory in any case. If the disk is full or too slow, only the
-    /// names
-    /// are saved. They are written last, when the working copy no longer takes up space.
+    /// Saves the files that the session wrote, and then empties the session's directory even if saving failed.
+    ///
+    /// If the disk is full or too slow, the method saves only the file names. It writes the names after emptying
+    /// the directory, when disk space is free again.
     void collectAndEmpty(SessionDirectory session, int uid, UserFileDeleter deleter) throws IOException {
         ByteArrayOutputStream names = new ByteArrayOutputStream();
         if (Files.exists(session.directory().resolve(LocalLauncher.WORKING_COPY_SCRIPT))

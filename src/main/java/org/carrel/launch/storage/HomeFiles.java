@@ -6,17 +6,19 @@ import java.io.OutputStream;
 import java.util.List;
 import org.carrel.domain.user.Owner;
 
-/// Packs and unpacks whole home directories on this node. Every method may block for as long as the disk does.
+/// Packs and unpacks whole home directories on this node. If the disk hangs, any method may block until the disk
+/// responds.
 public interface HomeFiles {
     /// Writes the home as a tar archive, reading it with its user's permissions. Writes nothing if the user has no
     /// home.
     /// @throws IOException if any file could not be read, in which case the output is unusable
     void pack(Owner user, OutputStream to) throws IOException, InterruptedException;
 
-    /// Packs the home for a backup, while the user may be working. A file that changes meanwhile is included as it
-    /// was read, and is named in the log. An unreadable file is omitted.
-    /// @return a message for each omitted file; the list is shortened if there are many
-    /// @throws IOException if packing fails, the home is a symbolic link, or the home existed and is now missing
+    /// Packs a home directory for a backup, while the user may be working in it. If a file changes while it is
+    /// being read, the archive contains the bytes that were read, and the log names the file. Unreadable files are
+    /// omitted.
+    /// @return a message for each omitted file. A long list is shortened.
+    /// @throws IOException if packing fails, if the home is a symbolic link, or if the home has disappeared
     List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException;
 
     /// Returns the users who have a home on this node.

@@ -9,37 +9,45 @@ import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.Owner;
 
-/// Transfers homes between nodes, and maintains the replicas on this node's disk. The two ends of a transfer exchange
-/// bytes until it is finished, and only changes are sent. Every method may block for as long as the disk does.
+/// Transfers home directories between nodes, and maintains their replicas on this node's disk. A transfer sends only
+/// the changes, and needs a byte stream in each direction.
 ///
-/// The caller must not run two of the methods that write for the same user at the same time.
+/// If the disk hangs, any method may block until the disk responds. Callers must run only one write operation per user
+/// at a time.
 public interface ReplicaFiles {
     /// Returns the reason why this node cannot take part in transfers, if any.
     Optional<String> transferProblem();
 
-    /// Runs the sending end of a transfer for a home or a held copy, and then closes `to`.
-    /// @param user the user with whose permissions the files are read, and who becomes the owner of a held copy
-    /// @throws IOException if the copy does not exist
+    /// Sends a user's files to another node, and then closes `to`.
+    /// @param copy a home directory, or a former home or replica that Carrel has set aside
+    /// @param user the user whose permissions are used to read the files. If `copy` was set aside, this user also
+    ///     becomes its owner.
+    /// @throws IOException if `copy` does not exist
     void serve(StoredCopy copy, Owner user, InputStream from, OutputStream to) throws IOException, InterruptedException;
 
-    /// Runs the receiving end of a transfer. The replica is replaced atomically, and the previous replica is kept
-    /// as a snapshot. A failed transfer leaves the replica unchanged and uses no space afterward.
-    /// @param label the label of the new replica. If its transfer's `verified` equals `at`, the contents of all
-    ///     files are compared. Otherwise, files with the same size and time count as unchanged
+    /// Receives a home directory from another node, and atomically replaces this node's replica. The previous
+    /// replica becomes a snapshot. A failed transfer leaves the replica unchanged and leaves no files behind.
+    ///
+    /// Normally, a file with the same size and modification time counts as unchanged. To compare the contents of
+    /// all files, set `verified` to the same time as `at` in `label.transfer()`.
+    /// @param label the label of the new replica
     void receive(Owner user, HomeLabel label, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException;
 
-    /// Receives the files that the user's home on this node lacks, or has in another version, into a new folder there.
-    /// @return the name of the folder, which starts with `folder`; empty if no file differed
+    /// Receives files from another node into a new folder in the user's home directory. Files that the home already
+    /// has in the same version are skipped.
+    /// @return the name of the new folder, which starts with `folder`, or empty if all files were skipped
     Optional<String> receiveIntoFolder(
             Owner user, String folder, long bytesPerSecond, InputStream from, OutputStream to)
             throws IOException, InterruptedException;
 
-    /// Makes the replica the home, in one step. The previous home on this node is set aside.
+    /// Atomically turns this node's replica into the user's home directory. Any previous home on this node is
+    /// renamed and kept.
     /// @throws IOException if there is no replica
     void restore(Owner user) throws IOException, InterruptedException;
 
-    /// Deletes the snapshots that have expired, and the remains of interrupted transfers.
-    /// @param isObsolete the replica is no longer needed. It becomes a snapshot, and expires like the others
+    /// Deletes a replica's expired snapshots and the remains of interrupted transfers.
+    /// @param isObsolete whether the replica itself is no longer needed. If true, the replica becomes a snapshot
+    ///     and expires like any other snapshot.
     void prune(Owner user, boolean isObsolete, Instant now) throws IOException, InterruptedException;
 }

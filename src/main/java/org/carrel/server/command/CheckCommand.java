@@ -42,7 +42,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Implements `carrel check`. It supplies the checks of this machine to [SettingsCheck].
+/// Implements `carrel check`. [SettingsCheck] does the work, and this class supplies the checks that inspect the local
+/// machine.
 @Command(
         name = "check",
         description = "Check the settings without starting Carrel. The exit"
@@ -201,8 +202,8 @@ public final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    /// Asks the running node for alerts about users that differ between nodes, which only the running cluster can
-    /// detect. Returns an empty list if the node does not respond.
+    /// Asks the Carrel server on this machine for alerts about users files that differ between nodes. Only a
+    /// running cluster can detect such differences. If the server does not respond, the list is empty.
     private static List<String> differingUsers(Path socket) {
         try {
             return ApiClient.anonymous(new ServerAddress.Local(socket))
@@ -224,8 +225,8 @@ public final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    /// Returns a message if sessions cannot read the app's files. When Carrel is started as root, it drops its
-    /// privileges and runs sessions under separate accounts, which may be unable to read files that root can read.
+    /// Returns a message if sessions cannot read the app's files. When Carrel is started as root, sessions run
+    /// under separate, unprivileged accounts. It is therefore not enough that root can read the files.
     private static Optional<String> accessProblem(App app) {
         if (app.directory().isEmpty() || !System.getProperty("user.name").equals("root")) return Optional.empty();
         Path directory = Path.of(app.directory().get()).toAbsolutePath();

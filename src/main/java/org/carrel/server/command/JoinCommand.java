@@ -112,8 +112,8 @@ public final class JoinCommand implements Callable<Integer> {
         return TextFile.line(System.in).orElse("");
     }
 
-    /// Makes root the owner of the directory and its contents, which may belong to the account that Carrel
-    /// previously ran as. The next start returns them to that account.
+    /// Makes root the owner of the directory tree, which may belong to Carrel's service account from an earlier
+    /// run. When Carrel next starts, it gives the tree back to the service account.
     private static void chownToRoot(Path directory) throws IOException {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
         try (Stream<Path> all = Files.walk(directory)) {

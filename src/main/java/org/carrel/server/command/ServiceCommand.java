@@ -45,8 +45,9 @@ public final class ServiceCommand extends CommandWithSubcommands {
         @Option(names = "--dry-run", description = "Show what would be done without changing anything.")
         private boolean dryRun;
 
-        /// Returns the init system. Unless one is specified, this is the running init system, or the installed
-        /// one if `--root` names another file system.
+        /// Returns the init system that `--init` specifies. The default is the init system that is running. If
+        /// `--root` names a directory other than `/`, the default is the init system that is installed in that
+        /// directory.
         Init init() {
             if (init != null) return init;
             Path marker = root.resolve(isRunningSystem() ? "run/systemd/system" : "usr/lib/systemd/systemd");

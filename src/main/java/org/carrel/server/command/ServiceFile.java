@@ -40,8 +40,8 @@ record ServiceFile(Path path, String permissions) {
         return Outcome.REMOVED;
     }
 
-    /// Returns whether Carrel created the file. Symbolic links never qualify, because a masked systemd unit is a
-    /// link to /dev/null.
+    /// Returns whether Carrel created the file. The result is false for a symbolic link. This protects a masked
+    /// systemd unit, which is a link to /dev/null.
     private boolean isCreatedByCarrel() throws IOException {
         return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
                 && Files.size(path) <= MAX_BYTES

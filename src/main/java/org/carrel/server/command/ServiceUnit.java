@@ -4,14 +4,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Generates the systemd unit that starts Carrel at boot and restarts it after a crash, or an init script for machines
-/// without systemd. Both have a marker near the top that identifies Carrel as their author.
+/// Generates the service file that starts Carrel at boot: either a systemd unit or an init script. The systemd unit
+/// also restarts Carrel after a crash. A marker near the top of each file shows that Carrel wrote it.
 ///
 /// Sources: systemd.service(5), systemd.kill(5), systemd.exec(5), systemd.resource-control(5); LSB 5.0, "Comment
 /// Conventions for Init Scripts".
 /// @param program the path of the `carrel` script
 /// @param settings the settings file, or empty for the default location
-/// @param javaHome the JDK to use, or empty to let the script find a JDK at each start
+/// @param javaHome the JDK to use, or empty to let the `carrel` script find a JDK each time it runs
 record ServiceUnit(Path program, Optional<Path> settings, Optional<Path> javaHome) {
     static final String MARKER = "# Written by `carrel service install`";
 

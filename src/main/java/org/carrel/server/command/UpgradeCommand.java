@@ -89,8 +89,8 @@ public final class UpgradeCommand implements Callable<Integer> {
         return states;
     }
 
-    /// Returns the local sockets on which a running Carrel may accept requests without a token: the configured
-    /// server's socket and the demo's socket.
+    /// Returns the paths of the Unix sockets on which the configured server and the demo listen when they are
+    /// running. Requests through these sockets need no token.
     public List<Path> localSockets() {
         return stateDirectories().stream()
                 .map(one -> one.resolve("agent").resolve("local.sock"))
@@ -151,8 +151,9 @@ public final class UpgradeCommand implements Callable<Integer> {
         return builder.start();
     }
 
-    /// Returns whether the variable configures the launcher script. Such variables are kept, because the new
-    /// version selects its own JDK.
+    /// Returns whether an environment variable configures the `carrel` launcher script, as `CARREL_JAVA_HOME` does.
+    /// The upgrade command passes such variables on to the new process, because the new Carrel version selects its
+    /// own JDK.
     private static boolean isLauncherVariable(String name) {
         return name.startsWith("CARREL_JAVA") || name.startsWith("CARREL_MAVEN");
     }

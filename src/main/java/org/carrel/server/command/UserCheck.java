@@ -156,8 +156,8 @@ record UserCheck(Settings settings, List<App> apps) {
                 + "\n" + describeRemoteAccounts(user);
     }
 
-    /// Describes the user's Linux accounts on the other nodes. Querying those nodes requires a running Carrel on
-    /// this machine.
+    /// Describes the user's Linux accounts on the other nodes. The query goes through the local Carrel server,
+    /// which must be running.
     private String describeRemoteAccounts(UserId user) {
         Path socket = StateDirectory.localSocket(settings);
         if (!Files.isWritable(socket)) return "";

@@ -4,7 +4,7 @@ import java.util.List;
 import org.carrel.base.AlertSource;
 import org.carrel.cluster.view.Views;
 
-/// Reports former cluster members that this node has not seen since it started.
+/// Reports nodes that belonged to the cluster earlier, but have not been seen since the local node started.
 public record AbsentNodeAlerts(Views views) implements AlertSource {
     @Override
     public List<Alert> activeAlerts() {

@@ -43,7 +43,9 @@ public final class FailedStartAlerts implements AlertSource {
         removeExpired();
     }
 
-    /// Warm sessions have their own report, and a publisher sees a failed trial in the build log.
+    /// Returns whether a failure of this session should raise an alert. Warm sessions are excluded, because their
+    /// failures are reported separately. Trial runs of published apps are excluded, because the publisher sees
+    /// their failures in the build log.
     private static boolean affectsUser(Session session) {
         return (session.owner() instanceof UserId || session.owner() instanceof Visitor)
                 && !TrialSessionKeys.isTrial(session.key());

@@ -14,13 +14,13 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 
-/// Reports nodes whose CPU or memory has been exhausted for at least `MIN_DURATION`. A short peak, such as a class that
-/// starts its sessions, is normal.
+/// Reports nodes whose CPU or memory has been exhausted for at least `MIN_DURATION`. A shorter peak is normal, for
+/// example when all students in a course start their sessions.
 public final class OverloadedNodes implements AlertSource {
     static final Duration MIN_DURATION = Duration.ofMinutes(2);
     private static final int START_PERCENT = 95;
-    /// An overload ends below this percentage. It is lower than `START_PERCENT`, so that a small dip does not reset
-    /// the timer.
+    /// An overload ends when CPU or memory usage falls below this percentage. The value is lower than
+    /// `START_PERCENT`, so that a small dip does not end the overload.
     private static final int END_PERCENT = 85;
 
     private final InstantSource clock;

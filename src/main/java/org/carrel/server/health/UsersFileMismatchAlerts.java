@@ -52,8 +52,8 @@ public record UsersFileMismatchAlerts(Views views, Nodes nodes, Supplier<FileUse
                         + " the cluster's user registry with `carrel user import FILE`");
     }
 
-    /// Returns the names whose entries differ. If a list was truncated, only the range of names that both lists
-    /// cover is compared.
+    /// Returns the user names whose entries differ between the two maps. If a map was truncated at
+    /// `FileUsers.MAX_USERS`, names after its last entry are ignored.
     private static List<String> differing(SortedMap<String, String> local, SortedMap<String, String> remote) {
         TreeSet<String> names = new TreeSet<>(local.keySet());
         names.addAll(remote.keySet());

@@ -36,15 +36,15 @@ public final class CarrelInstallation {
         return Optional.empty();
     }
 
-    /// The main class is given by name, so that this package does not depend on the entry point.
+    /// The name of the main class. A class literal would make this package depend on the entry point.
     public static final String MAIN = "org.carrel.main.Main";
 
     public static Path java() {
         return Path.of(System.getProperty("java.home"), "bin", "java");
     }
 
-    /// Returns the command that starts another Carrel process. It uses the launcher script if there is one, and
-    /// otherwise this process's Java and class path.
+    /// Returns the command that starts another Carrel process. If there is a launcher script, the command runs that
+    /// script. Otherwise, the command uses this process's `java` executable and class path.
     public static List<String> command() {
         String script = System.getProperty("carrel.program");
         if (script != null) return List.of(script);
@@ -63,9 +63,9 @@ public final class CarrelInstallation {
         return command;
     }
 
-    /// Returns a command for the built-in app that any system user can run. The app's classes are copied, because
-    /// sessions may be unable to read Carrel's installation directory.
-    /// @param readable a directory that all users can access
+    /// Returns a command with which any system user can start the built-in `Hello` app. This method copies the
+    /// app's classes, because sessions may be unable to read Carrel's installation directory.
+    /// @param readable the directory that receives the classes; all users must be able to access it
     public static List<String> helloCommand(Path readable) throws IOException {
         Path copy = readable.resolve("hello");
         copy(

@@ -6,10 +6,11 @@ import org.carrel.base.Threads;
 
 /// Runs occasional full garbage collections to return unused heap memory to the machine, where sessions can use it.
 ///
-/// The JVM collects only the young generation until the heap reaches its limit, but each reload of a large users file
-/// or many apps leaves several megabytes in the old generation. A full collection therefore runs when heap usage has
-/// doubled and grown by at least `MIN_GROWTH_BYTES` bytes, and at least once an hour. With 30 MB in use, the pause is
-/// 0.15 s on two busy cores.
+/// Each reload of a large users file or of many apps leaves several megabytes in the old generation. The JVM does not
+/// collect that generation until the heap reaches its limit.
+///
+/// This class runs a collection when heap usage has both doubled and grown by at least `MIN_GROWTH_BYTES`. It also runs
+/// one at least once an hour. With 30 MB in use, the pause is 0.15 s on two busy cores.
 public final class HeapTrimmer implements AutoCloseable {
     static final long MIN_GROWTH_BYTES = 48L << 20;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);

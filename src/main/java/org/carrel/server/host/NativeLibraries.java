@@ -10,7 +10,8 @@ public final class NativeLibraries {
     /// Netty reads this system property when its first class is used.
     private static final String WORKDIR_PROPERTY = "io.netty.native.workdir";
 
-    /// The required free space, which is several times the library's size.
+    /// The free space that a directory needs to receive Netty's native library. The value is several times the
+    /// library's size.
     private static final long MIN_FREE_BYTES = 2 << 20;
 
     private NativeLibraries() {}

@@ -12,14 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/// Permanently drops root privileges for all threads of this process. This works in a running JVM because glibc applies
-/// a uid change to all threads, whereas the system call affects only one. See nptl(7), "Signals used by NPTL", and
-/// setresuid(2).
+/// Permanently drops root privileges for all threads of this process. The process cannot regain root, so the privileged
+/// starter must already be running.
 ///
-/// `no_new_privs` is only defense in depth, because prctl(2) sets it just for the calling thread and the threads that
-/// it starts later.
+/// The system call changes the uid of only one thread. However, glibc applies the change to all threads, so it works in
+/// a running JVM. See nptl(7), "Signals used by NPTL", and setresuid(2).
 ///
-/// The starter must already be running, because this process cannot regain root.
+/// This class also sets `no_new_privs`, but only as defense in depth. With prctl(2), the flag covers only the calling
+/// thread and any threads that it creates later.
 public final class Privileges {
     private static final int PR_SET_DUMPABLE = 4;
     private static final int PR_SET_NO_NEW_PRIVS = 38;
@@ -73,10 +73,12 @@ public final class Privileges {
         }
     }
 
-    /// Holds one downcall handle for all functions, because the JVM generates code for each distinct signature,
-    /// which is slow. One signature is enough because all arguments are integers or pointers passed in full-width
-    /// registers, and extra arguments are ignored. See the calling conventions of x86-64 (System V ABI, 3.2.3) and
-    /// AArch64 (AAPCS64, 6.4).
+    /// Holds one downcall handle that serves all C functions. Each additional signature would cost time, because
+    /// the JVM generates code for it.
+    ///
+    /// One signature is enough, because all arguments are integers or pointers in full-width registers, and a
+    /// function ignores extra arguments. See the calling conventions of x86-64 (System V ABI, 3.2.3) and AArch64
+    /// (AAPCS64, 6.4).
     private static final class Native {
         static final int ARGUMENTS = 5;
         static final Linker LINKER = Linker.nativeLinker();

@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The system account that Carrel runs as after it has dropped root privileges. Only root can give it access to files.
+/// The system account that Carrel runs as after dropping root privileges. The methods that give this account access to
+/// files must be called as root.
 public record ServiceAccount(int uid, int gid) {
     private static final String USER = "carrel";
 
-    /// The file in which the `carrel` user is looked up. If that user does not exist, Carrel uses
-    /// `FALLBACK_ACCOUNT`, whose uid is below the range for sessions and outside the ranges for other users.
+    /// The file in which Carrel looks up the system user `carrel`. If that user does not exist, Carrel uses
+    /// `FALLBACK_ACCOUNT`. The fallback uid is below the uid range for sessions, and outside the uid ranges for
+    /// other users.
     private static final Path PASSWD = Path.of("/etc/passwd");
     private static final ServiceAccount FALLBACK_ACCOUNT = new ServiceAccount(69_999, 69_999);
 
@@ -35,8 +37,10 @@ public record ServiceAccount(int uid, int gid) {
         return FALLBACK_ACCOUNT;
     }
 
-    /// Changes the owner of a directory tree. No other user can write to the parent directories, and symbolic links
-    /// are not followed, so root cannot be tricked into changing the owner of other files.
+    /// Makes this account the owner of a directory tree.
+    ///
+    /// Root cannot be tricked into changing files outside the tree: this method does not follow symbolic links, and
+    /// no other user can write to the parent directories.
     public void chownRecursively(Path directory) throws IOException {
         Files.createDirectories(directory);
         try (Stream<Path> all = Files.walk(directory)) {
@@ -51,8 +55,8 @@ public record ServiceAccount(int uid, int gid) {
         }
     }
 
-    /// Makes the file readable by Carrel's group. A file on a read-only mount, such as a container secret, is
-    /// accepted unchanged if it is already readable.
+    /// Makes the file readable by Carrel's group. A file on a read-only mount, such as a container secret, cannot
+    /// be changed. For such a file, this method fails unless the group can already read it.
     public void grantReadAccess(Path file) throws IOException {
         try {
             Files.setAttribute(file, "unix:gid", gid);

@@ -3,15 +3,18 @@ package org.carrel.server.host;
 import java.nio.file.Path;
 import org.carrel.config.Settings;
 
-/// The subdirectories in which Carrel's unprivileged user stores state. The state directory itself belongs to root, so
-/// `Launchers` creates each subdirectory and changes its owner before root is dropped. A new constant is automatically
-/// set up in this way and included in backups (see `BackupScope`).
+/// The subdirectories of the state directory, in which Carrel's unprivileged system user stores data.
+///
+/// The state directory itself belongs to root. `PrivilegedStartup` therefore creates each subdirectory and changes its
+/// owner before Carrel drops root privileges. If you add a constant, its subdirectory is set up and backed up
+/// automatically (see `BackupScope`).
 public enum StateDirectory {
     /// The agent's journal and sockets. Sessions' files are elsewhere and belong to their users.
     AGENT("agent"),
     AUDIT("audit"),
     AUTH("auth"),
-    /// The list of replicas, and the node name under which the homes on this disk are listed.
+    /// The list of home directory replicas, and the node name that the cluster has recorded for the home
+    /// directories on this disk.
     HOME("home"),
     LEDGER("ledger"),
     /// The cluster members that this node knew when it last ran.
@@ -20,7 +23,7 @@ public enum StateDirectory {
     NODE("node"),
     /// Courses and notices.
     PORTAL("portal"),
-    /// The unpacked versions of published apps. Missing ones are unpacked again.
+    /// The unpacked versions of published apps. If a version is missing, Carrel unpacks it again.
     PUBLISHED("published"),
     /// Published apps with their secrets, and the archives of their versions.
     PUBLISHING("publishing"),

@@ -15,8 +15,9 @@ import org.carrel.server.Server;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands a running server over to a successor process. This process keeps all sockets and connections that it passes on
-/// until the successor confirms the takeover, so that it can resume serving if the restart fails.
+/// Hands a running server over to a successor process. Until the successor confirms the takeover, the old process keeps
+/// its own copies of all sockets and connections. If the restart fails, the old process uses those copies to resume
+/// serving.
 final class HotRestart {
     private static final Logger log = LoggerFactory.getLogger(HotRestart.class);
     /// The maximum time to wait until no session is in the reserved state. Reservations are not persisted, so a

@@ -12,8 +12,9 @@ import org.carrel.session.access.Lease;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Holds leases for the sessions that are still in use through the previous process, for example for a long download.
-/// They count as connected until that process reports otherwise or exits. This class is not thread-safe.
+/// After a hot restart, holds leases for the sessions whose connections the old process still serves, such as a long
+/// download. Such a session counts as connected until the old process exits or reports that the connections have
+/// closed. This class is not thread-safe.
 final class PredecessorSessionLeases {
     private static final Logger log = LoggerFactory.getLogger(PredecessorSessionLeases.class);
 

@@ -14,8 +14,8 @@ import org.carrel.gateway.restart.Successor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Drains the old gateway after a hot restart. Requests in progress finish, including those from other nodes, and each
-/// connection is handed to the new gateway when it becomes idle.
+/// Drains the old gateway after a hot restart. The old gateway finishes the requests in progress, including those from
+/// other nodes. When a connection becomes idle, this class hands it to the new gateway.
 final class RetiredGateway {
     private static final Logger log = LoggerFactory.getLogger(RetiredGateway.class);
     private static final long FAST_POLL_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -24,7 +24,6 @@ final class RetiredGateway {
 
     /// The gateway that receives the connections.
     interface Receiver {
-        /// Hands a connection over to the new gateway.
         void handOver(HandedConnection handedConnection) throws IOException;
 
         void reportInUse(List<Use> uses) throws IOException;

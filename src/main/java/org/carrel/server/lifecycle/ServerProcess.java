@@ -43,8 +43,8 @@ public final class ServerProcess {
 
     /// Hooks that let a command customize the server's startup and shutdown.
     public interface Lifecycle {
-        /// Called before the server opens and before root privileges are dropped, while the starter is
-        /// launching.
+        /// Called before the server opens and before root privileges are dropped. The privileged starter is
+        /// still initializing at this time.
         default void opening() throws IOException, InterruptedException {}
 
         default Path uids(Settings settings) {
@@ -68,9 +68,11 @@ public final class ServerProcess {
         }
     };
 
-    /// Returns the hooks for an environment in which sessions cannot outlive this process. At shutdown, new
-    /// sessions are refused, connected clients may finish, and all sessions are then stopped gracefully. A node
-    /// without sessions leaves its cluster.
+    /// Returns the hooks for an environment in which sessions cannot outlive this process, such as a container.
+    ///
+    /// At shutdown, the node refuses new sessions, waits for TCP clients to finish, and then stops all sessions
+    /// gracefully. If no sessions remain, the node leaves its cluster.
+    /// @param drain how long to wait for the TCP clients
     public static Lifecycle endingSessions(Duration drain) {
         return new Lifecycle() {
             @Override
@@ -98,12 +100,13 @@ public final class ServerProcess {
     private final Configuration configuration;
     private final KindRegistry kinds;
     private final Lifecycle lifecycle;
-    /// The requests to stop. Each is either a process that wants to take over, or empty for a shutdown signal.
+    /// The requests to stop the server. An element holds the process that wants to take over. An empty element
+    /// stands for a shutdown signal.
     private final BlockingQueue<Optional<Successor>> stopRequests = new LinkedBlockingQueue<>();
 
     private volatile @Nullable Server current;
 
-    /// @param preloader the preloader that this process started; empty if it is not running as root
+    /// @param preloader the privileged setup that is already running; empty if this process is not running as root
     public ServerProcess(
             FeatureSet features,
             Optional<RootPreloader> preloader,
@@ -119,9 +122,10 @@ public final class ServerProcess {
         this.lifecycle = lifecycle;
     }
 
-    /// Runs the server until SIGTERM or SIGINT, or until a new process has taken over and all remaining requests
-    /// have finished.
-    /// @param warmUpTask a warm-up task that runs before a takeover, while no client is waiting yet
+    /// Runs the server until this process receives SIGTERM or SIGINT, or until a new process takes over. In the
+    /// second case, the remaining requests finish first.
+    /// @param warmUpTask runs before this process takes over from an old process, so that clients do not wait for
+    ///     the warm-up
     /// @return the exit status
     public int run(Me me, TakeOver from, Runnable warmUpTask) throws IOException, StartException, InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
@@ -249,8 +253,8 @@ public final class ServerProcess {
         return stopRequests.stream().anyMatch(Optional::isEmpty);
     }
 
-    /// Reopens the server after a failed hot restart. Failures are retried, because they may be transient and
-    /// clients are still waiting.
+    /// Reopens the server after a failed hot restart. If reopening fails, this method retries, because the cause
+    /// may be transient and clients are still waiting.
     private Server reopen(HotRestart hotRestart, PrivilegedStartup launchers, Optional<ClusterKey> clusterKey)
             throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {

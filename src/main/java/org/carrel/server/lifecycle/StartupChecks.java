@@ -26,11 +26,11 @@ import org.carrel.server.host.StateDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks for the most common causes of a failed start before anything is started, so that each can be reported in one
-/// clear message. A problem that arises after these checks still stops the start, but with a less helpful message.
+/// Detects the most common causes of a failed startup in advance, so that Carrel can report each cause in one clear
+/// message. If a problem arises after these checks, startup fails with a less helpful message.
 public final class StartupChecks {
     private static final Logger log = LoggerFactory.getLogger(StartupChecks.class);
-    /// The agent's lock file, which is created at the first start.
+    /// The name of the agent's lock file. The agent creates the file when Carrel first runs.
     private static final String LOCK = "lock";
 
     private static final Path UNPRIVILEGED_PORT_START = Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start");
@@ -42,8 +42,8 @@ public final class StartupChecks {
     public record OptionHints(String anotherState, String anotherAddress) {}
 
     /// Runs all checks.
-    /// @param inherited the sockets inherited from a previous process; their addresses and the state directory are
-    ///     expected to be in use
+    /// @param inherited the sockets received from the old process in a hot restart. That process still uses their
+    ///     addresses and the state directory, so the checks do not report these as conflicts
     public static void run(Settings settings, OptionHints hints, List<ListeningSocket> inherited)
             throws IOException, StartException {
         Path state = StateDirectory.AGENT.in(settings);
@@ -67,7 +67,7 @@ public final class StartupChecks {
             PamService.of(pam)
                     .missingFileProblem()
                     .ifPresent(reason -> log.warn(
-                            "sign-in through an identity provider is not working provider={} because=\"{}\"",
+                            "sign-in through an identity provider is not working provider={} reason=\"{}\"",
                             provider.id(),
                             reason));
     }
@@ -84,8 +84,8 @@ public final class StartupChecks {
                     + "; change the file's owner or permissions");
     }
 
-    /// Checks that the directory is writable. A full or read-only disk only causes a warning, so that running
-    /// sessions stay reachable.
+    /// Checks that the directory is writable. A full or read-only disk causes only a warning, because Carrel must
+    /// still start to keep the running sessions reachable.
     private static void checkWritable(Path directory, OptionHints hints) throws StartException {
         try {
             Files.createDirectories(directory);
@@ -94,7 +94,7 @@ public final class StartupChecks {
             String reason = WriteFault.reason(refused);
             if (WriteFault.isDiskFault(refused) && Files.exists(directory.resolve(LOCK)))
                 log.warn(
-                        "the state directory is not writable directory={} because=\"{}\" next=\"free some disk"
+                        "the state directory is not writable directory={} reason=\"{}\" next=\"free some disk"
                                 + " space; until then, running sessions keep working but new sessions cannot start\"",
                         directory,
                         reason);

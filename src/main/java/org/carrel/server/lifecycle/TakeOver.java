@@ -39,8 +39,8 @@ public final class TakeOver {
         this.predecessor = predecessor;
     }
 
-    /// The `--take-over` option of the commands that start Carrel. It also records their arguments for the next
-    /// process.
+    /// The `--take-over` option of the commands that start Carrel. This class also records the command-line
+    /// arguments, so that a later upgrade can start the next process with them.
     public static final class Options {
         private static final Pattern SETTING = Pattern.compile("CARREL_(?!TOKEN|URL|SESSION).*|XDG_.*|NOTIFY_SOCKET");
 
@@ -52,8 +52,8 @@ public final class TakeOver {
                 description = "Replace the Carrel process that uses this state directory, as `carrel upgrade` does.")
         private boolean takeOver;
 
-        /// Contacts the running process if a takeover was requested. Call this before root privileges are
-        /// dropped.
+        /// If `--take-over` was given, asks the Carrel process that is already running for a handover. Call
+        /// this method before root privileges are dropped.
         public TakeOver request(Settings settings) throws IOException, StartException {
             if (!takeOver) return NONE;
             Optional<Predecessor> running = Predecessor.requestHandover(
@@ -73,7 +73,8 @@ public final class TakeOver {
             return new TakeOver(running);
         }
 
-        /// Describes this process for a later process that takes over from it.
+        /// Returns the details that a successor needs in order to replace this process, such as the arguments
+        /// and the environment.
         public Me describeProcess() throws IOException {
             Map<String, String> settings = new TreeMap<>(System.getenv());
             settings.keySet().removeIf(name -> !SETTING.matcher(name).matches());
@@ -115,8 +116,8 @@ public final class TakeOver {
         return predecessor.map(Predecessor::listeners).orElse(List.of());
     }
 
-    /// Receives the previous process's connections once this process is ready. If that process dies meanwhile, this
-    /// one starts normally.
+    /// Receives the old process's connections. Call this method when the new process is ready. If the old process
+    /// dies during the transfer, the new process starts normally.
     void receive() throws IOException, StartException {
         if (predecessor.isEmpty()) return;
         print("ready; taking over the connections");

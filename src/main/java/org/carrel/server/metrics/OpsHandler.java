@@ -19,11 +19,12 @@ import org.carrel.domain.access.Denial;
 
 /// Serves `/metrics`, `/health/live` and `/health/ready` for monitoring systems.
 ///
-/// Only a local problem, such as a full disk, makes the node unready. An error in the settings is just a warning,
-/// because it usually affects all nodes at once and would leave a load balancer without any node.
+/// Only a local problem, such as a full disk, makes the node unready. A settings error causes only a warning, because
+/// it usually affects all nodes at once. If all nodes were unready, a load balancer would have nowhere to send
+/// requests.
 ///
-/// Anyone may read the status. Metrics and the details of problems require a request from this machine, or the scope
-/// `metrics` or `admin`.
+/// Anyone may read the health status. To read the metrics or the details of problems, a client must connect from this
+/// machine or have the scope `metrics` or `admin`.
 public final class OpsHandler implements RoutedHandler {
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -36,8 +37,9 @@ public final class OpsHandler implements RoutedHandler {
                     new Row(Routes.READ, "/health/ready", AccessRule.ANYONE, request -> ready(mayRead(request)))),
             (_, denial) -> refuse(denial));
 
-    /// @param problem  a message while there is a problem
-    /// @param required whether the problem makes the node unready; otherwise it is a warning
+    /// One health check.
+    /// @param problem supplies a description of the current problem, or empty if there is none
+    /// @param required true if a problem makes the node unready, false if it causes only a warning
     public record Check(String name, Supplier<Optional<String>> problem, boolean required) {}
 
     public OpsHandler(Metrics metrics, List<Check> checks) {

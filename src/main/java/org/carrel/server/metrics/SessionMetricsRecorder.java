@@ -12,8 +12,8 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 
-/// Counts session starts and ends by watching the view, independently of the agent. Adopted sessions are not counted as
-/// starts.
+/// Counts the sessions that start and end. This class watches the node's `View`, so the agent does not need to report
+/// to it. Sessions that were already running before this Carrel process are not counted as started.
 public final class SessionMetricsRecorder implements AutoCloseable {
     private enum Phase {
         BEFORE_READY,

@@ -21,9 +21,10 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 
-/// Selects the users whose status this node checks at their identity providers. A user is checked while they may be
-/// signed in, or have a session or token. Each user is assigned to one reachable gateway, but two may check the same
-/// user while their views differ.
+/// Selects the users whose status this node checks with their identity providers.
+///
+/// A user needs checking if the user has a session, has a token, or may still be signed in. Each such user is assigned
+/// to one reachable gateway. While two gateways have different views of the cluster, both may check the same user.
 /// @param tokens supplies the users who have a token
 public record ProviderLookupAssignment(
         NodeName me, BooleanSupplier isGateway, Views views, Supplier<Set<UserId>> tokens, InstantSource time)

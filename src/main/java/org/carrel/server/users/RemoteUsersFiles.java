@@ -18,9 +18,11 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 
-/// Checks whether a new user's name is already in another gateway's users file. A gateway's last response still applies
-/// while it is unreachable. A gateway that has been unreachable since this process started does not block new users;
-/// `UsersFileMismatchAlerts` compares its file when it returns.
+/// Checks whether a new user's name is already in another gateway's users file.
+///
+/// If a gateway is unreachable, the check uses that gateway's last response. If a gateway has been unreachable since
+/// this process started, the check skips it. `UsersFileMismatchAlerts` compares the users files when that gateway
+/// responds again.
 public final class RemoteUsersFiles implements RemoteUserNames {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

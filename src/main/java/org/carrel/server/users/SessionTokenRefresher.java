@@ -32,17 +32,19 @@ import org.carrel.domain.user.UserId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a fresh access token from the user's identity provider in each of the user's sessions, on any node
-/// (docs/adr/0046). Each user is handled by the gateway that also checks the user's status at the provider.
+/// Fetches fresh access tokens from users' identity providers, and sends them to the users' sessions on all nodes
+/// (docs/adr/0046). One gateway handles each user. The same gateway also checks that user's status with the identity
+/// provider.
 public final class SessionTokenRefresher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionTokenRefresher.class);
-    /// The interval between checks while the view does not change.
+    /// How often to look for tokens that need refreshing while the cluster view is unchanged.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
-    /// The minimum delay between checks, because the view may change many times per second.
+    /// The minimum delay between two searches for tokens that need refreshing. Each change of the cluster view
+    /// triggers a search, and the view may change many times per second.
     private static final Duration MIN_CHECK_DELAY = Duration.ofMillis(100);
     /// The retry delay for a provider or node that did not respond.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(20);
-    /// The retry delay for a provider that responds but whose tokens are too long to use.
+    /// The retry delay after an identity provider has returned an access token that is too large to use.
     private static final Duration NO_TOKEN_RETRY_DELAY = Duration.ofMinutes(15);
     /// The maximum number of concurrent calls to providers and nodes.
     private static final int MAX_CONCURRENT_REFRESHES = 16;
@@ -67,14 +69,15 @@ public final class SessionTokenRefresher implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     /// The token state of one user.
-    /// @param token the current access token; empty if the provider issues none
-    /// @param due when to request the next token
-    /// @param refused the refresh token that the provider rejected; a different one is tried immediately
-    /// @param given for each session, the time before which no token has to be sent to it
+    /// @param token the current access token; empty if the identity provider issues none
+    /// @param due when to request the next access token
+    /// @param refused the refresh token that the provider rejected. If the user gets a new refresh token, it is
+    ///     tried immediately
+    /// @param given for each session, when the access token must next be sent to that session
     private record TokenState(
             Optional<AccessToken> token, Instant due, Optional<String> refused, Map<SessionId, Instant> given) {}
 
-    /// @param assignment supplies the current test for the users that this gateway handles
+    /// @param assignment supplies a predicate that matches the users whom this gateway currently handles
     public SessionTokenRefresher(
             TokenProviders providers,
             Supplier<Predicate<RegisteredUser>> assignment,

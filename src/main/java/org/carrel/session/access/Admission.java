@@ -17,9 +17,10 @@ public interface Admission {
     Verdict admit(AccessRequest accessRequest) throws InterruptedException;
 
     sealed interface Verdict {
-        /// @param inject the secret headers to set on every request to the app, which the browser must never
-        ///     see
-        /// @param greeting present if the session is on this node and its server sends a greeting
+        /// The request is admitted.
+        /// @param inject the secret headers to set on every request to the app. The browser must never see them
+        /// @param greeting present if the session is on this node and its app sends a greeting on each new
+        ///     connection
         /// @param validFor how long the injected headers stay valid for new requests
         record Open(
                 SessionRoute carrier,
@@ -63,15 +64,16 @@ public interface Admission {
         record Unreachable(String reason) implements Unavailable {}
     }
 
-    /// The reason why a request cannot be forwarded to its session, which is either an admission verdict or a proxy
-    /// failure. `Pages` responds instead.
+    /// The reason why a request cannot be forwarded to its session: either the request was not admitted, or
+    /// proxying failed. `Pages` then responds in place of the app.
     sealed interface ProxyFailure {
-        /// The request has no valid credential. This result starts the sign-in handover.
+        /// The request has no valid credential. Carrel then begins the handover that signs the user in to the
+        /// session's host name.
         record Unauthenticated(Identity identity) implements ProxyFailure {}
 
         /// The app exists but did not respond in time.
-        /// @param busy whether the app accepted the connection, which suggests that it is computing and has not
-        ///     crashed
+        /// @param busy true if the app accepted the connection. In that case, the app is probably computing and
+        ///     has not crashed
         record NotResponding(boolean busy, String detail) implements ProxyFailure {}
 
         /// The app closed the connection before responding. It may be exiting or being stopped.
@@ -82,11 +84,12 @@ public interface Admission {
         /// @param message a message for users, which must not contain an address
         record InvalidResponse(String message) implements ProxyFailure {}
 
-        /// The user chose the app's own sign-out function, after which Carrel would immediately sign the user
-        /// in again.
+        /// The user chose the app's own sign-out function. Forwarding the request would be useless, because
+        /// Carrel would immediately sign the user in to the app again.
         record SigningOut() implements ProxyFailure {}
 
-        /// The request was refused because it is cross-site, has the wrong origin, or exceeds a limit.
+        /// The request was refused because it is cross-site, comes from the wrong web origin, or exceeds a
+        /// limit.
         record Refused(int status, String reason) implements ProxyFailure {}
     }
 }

@@ -2,10 +2,12 @@ package org.carrel.session.access;
 
 import static org.carrel.domain.Require.require;
 
-/// Describes a front's client to other nodes. The values are only for display and are never used for access decisions.
+/// Describes a client of a TCP front to other nodes. The values are only for display and are never used for access
+/// decisions.
 /// @param id the connection's ID, 1 to 40 characters chosen by the gateway
 /// @param gateway the name of the gateway node
-/// @param address the client's address and port, and its user name if authenticated, in at most 200 characters
+/// @param address the client's address and port, in at most 200 characters. For an authenticated client, the text also
+///     includes the user name
 public record FrontClient(String id, String gateway, String address) {
     public static final int MAX_ADDRESS_LENGTH = 200;
 

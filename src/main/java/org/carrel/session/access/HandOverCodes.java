@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 
-/// Single-use codes that sign a portal user in to a session origin. The session's node stores the codes, so a code
-/// issued through one gateway can be redeemed exactly once through any gateway.
+/// Single-use codes that sign a portal user in to a session's own host name (the session origin).
+///
+/// All gateways store and redeem a session's codes on the node that runs the session. A code therefore works through
+/// any gateway, but only once.
 public interface HandOverCodes {
     /// Issues a code.
     /// @param challenge the base64url SHA-256 of a secret that only the browser has

@@ -8,8 +8,8 @@ public interface Lease extends AutoCloseable {
     /// Records that one of the user's pages opened (+1) or closed (-1) a long-lived connection.
     void connections(int change);
 
-    /// Returns whether the lease is still valid. Check before each new connection, and for long-lived connections
-    /// whenever the view changes.
+    /// Returns whether the lease is still valid. Call this method before each new connection. While a long-lived
+    /// connection is open, also call it whenever the cluster view changes.
     boolean stillAllowed();
 
     @Override

@@ -3,8 +3,8 @@ package org.carrel.session.access;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 
-/// Checks who owns a pool machine. Gateways treat each machine as a session of its user, with the ID from its
-/// `MachinePath`.
+/// Checks who owns a pool machine. Gateways treat each pool machine as a session that belongs to the assigned user. The
+/// session ID comes from the machine's `MachinePath`.
 @FunctionalInterface
 public interface Machines {
     Machines NONE = (_, _) -> false;

@@ -3,8 +3,8 @@ package org.carrel.session.access;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.Owner;
 
-/// Decides whether an app may be served to a user from the portal's origin (docs/adr/0004). It is called on event
-/// loops, so it must not block.
+/// Decides whether a user may open an app in path mode, where the app shares the portal's web origin (docs/adr/0004).
+/// The rule runs on event loops, so it must not block.
 @FunctionalInterface
 public interface PathModeRule {
     PathModeRule ALL = (app, user) -> true;

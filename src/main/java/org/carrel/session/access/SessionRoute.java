@@ -9,7 +9,7 @@ public sealed interface SessionRoute {
     record Local(Endpoint endpoint) implements SessionRoute {}
 
     /// The app listens on a pool machine.
-    /// @param machine the address reported by the cloud provider, which is never taken from a request
+    /// @param machine the machine's address. It always comes from the cloud provider, never from a request
     record Rented(SocketAddress machine) implements SessionRoute {}
 
     /// The app is reached through the peer port of its node, whose agent authorizes every connection again.

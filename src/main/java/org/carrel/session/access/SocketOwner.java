@@ -14,20 +14,22 @@ import java.util.Optional;
 import jdk.net.ExtendedSocketOptions;
 import org.carrel.domain.machine.Endpoint;
 
-/// The only system user who may listen on a session's Unix socket, which is normally the owner of the socket's
+/// The only system user who may listen on a session's Unix socket. This user is normally the owner of the socket's
 /// directory.
 ///
-/// A session's user can put anything in that directory, including a link to another user's socket. However, the
-/// launcher creates the directory in a place that sessions cannot write, and only root can change its owner. Carrel
-/// therefore connects first, and then compares the listening user with the directory's owner.
+/// A session's user can put anything in that directory, including a link to another user's socket. The directory's
+/// owner is reliable, however: sessions cannot write to the parent directory, and only root can change the owner.
+/// Carrel therefore connects first, and then compares the listening user with the directory's owner.
 ///
-/// There are two exceptions. If only root can write to the directory, the socket belongs to a system service and is not
-/// checked. If the socket itself belongs to root and is neither a symbolic nor a hard link, root must be the listener.
-/// RStudio Server has such a socket in a directory of its own account.
+/// There are two exceptions:
 ///
-/// If all sessions share one user ID, the check only shows that no other system user is listening. Source: unix(7),
-/// `SO_PEERCRED`, which returns the credentials at the time of `listen`.
+/// - If only root can write to the directory, the socket belongs to a system service, and Carrel does not check it.
+/// - If root owns the socket file, and the file is neither a symbolic nor a hard link, the listener must be root.
+///   RStudio Server keeps such a socket in a directory that its own system account owns.
 ///
+/// If all sessions share one user ID, the check only shows that no other system user is listening.
+///
+/// Source: unix(7). `SO_PEERCRED` returns the credentials at the time of `listen`.
 /// @param uid the numeric user ID
 /// @param user the same user as a JDK principal
 public record SocketOwner(int uid, UserPrincipal user) {
@@ -36,9 +38,9 @@ public record SocketOwner(int uid, UserPrincipal user) {
 
     private static final int SOCKET = 0140000;
 
-    /// Returns the expected owner. The result is empty for a TCP port, which the launcher checks, and for a socket
-    /// in a directory that only root can write.
-    /// @throws IOException if the directory no longer exists, in which case no listener is legitimate
+    /// Returns the system user who must be listening at the endpoint. The result is empty for a TCP port, because
+    /// the launcher checks ports. It is also empty if only root can write to the socket's directory.
+    /// @throws IOException if the socket's directory no longer exists; no listener is then legitimate
     public static Optional<SocketOwner> of(Endpoint endpoint) throws IOException {
         return switch (endpoint) {
             case Endpoint.Tcp tcp -> Optional.empty();

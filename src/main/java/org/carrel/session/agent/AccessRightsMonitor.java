@@ -19,8 +19,8 @@ import org.carrel.domain.sharing.Participant;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.UserId;
 
-/// Applies changes of users and apps to this node's running sessions. It ends the sessions of removed accounts, and it
-/// has open connections checked again when somebody may have lost a right.
+/// Applies changes of users and apps to this node's running sessions. When an account is removed, the monitor ends that
+/// account's sessions. When a user may have lost access, the monitor triggers a new check of the open connections.
 final class AccessRightsMonitor {
     private final UserStatuses users;
     private final Views views;
@@ -42,7 +42,8 @@ final class AccessRightsMonitor {
         this.sharing = sharing;
     }
 
-    /// Increases whenever an access decision about an unchanged session may have changed. Never blocks.
+    /// Returns a counter that increases whenever a change of users or apps may affect access to a session. Never
+    /// blocks.
     long version() {
         return users.version() + appsVersion.get();
     }

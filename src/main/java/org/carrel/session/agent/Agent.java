@@ -63,8 +63,8 @@ import org.carrel.session.sharing.SharingAnswer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the sessions of one node and is the only component that makes decisions about them. Opening the agent adopts
-/// the running sessions. Closing the agent leaves their workloads running.
+/// Runs the sessions of one node, and makes all decisions about them. When the agent opens, it reconnects to the
+/// sessions that are already running. When the agent closes, the sessions keep running.
 public final class Agent implements Sessions, Reservations, Views, Admission, MetadataStore, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Agent.class);
 
@@ -89,9 +89,9 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     private final FileChannel lock;
     private final long epoch;
 
-    /// @param launchers the launchers in order of preference; the first that supports an app starts its sessions.
-    ///     The agent does not close them.
-    /// @throws IOException if the directories are unusable or are in use by another agent
+    /// @param launchers the launchers in order of preference. Each app uses the first launcher that supports it.
+    ///     The agent does not close the launchers
+    /// @throws IOException if the state or run directory is unusable or is in use by another agent
     public static Agent open(
             AgentSettings settings,
             AppCatalog appCatalog,
@@ -102,7 +102,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         return open(settings, appCatalog, launchers, kinds, time, SessionExtras.NONE, UserStatuses.NONE);
     }
 
-    /// @param sessionExtras supplies the additions that new sessions are started with
+    /// @param sessionExtras supplies additional environment variables and labels for new sessions
     public static Agent open(
             AgentSettings settings,
             AppCatalog appCatalog,
@@ -213,9 +213,10 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 (System.nanoTime() - startNanos) / 1_000_000);
     }
 
-    /// Returns the live session with this key, or reserves a new session and starts it in the background. Use this
-    /// method only for sessions that belong to this node. Users' sessions go through placement, which keeps their
-    /// keys unique in the cluster.
+    /// Returns the live session with this key, or reserves a new session and starts it in the background.
+    ///
+    /// Use this method only for sessions that are tied to this node, such as service replicas. Users' sessions must
+    /// go through placement, which ensures that the cluster has only one session per key.
     /// @param requestId the idempotency key; repeating a request with the same ID returns the same result
     public StartResult start(SessionKey key, RequestId requestId) throws InterruptedException {
         return newSessions.start(key, requestId);
@@ -351,8 +352,12 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         warmSupervisor.open(new SupervisorNode(), wanted);
     }
 
-    /// Returns the source of this agent's alerts. The alerts cover workloads without a record, apps that cannot be
-    /// forked or kept warm, unresponsive file systems and a full disk.
+    /// Returns the source of this agent's alerts. The alerts report:
+    ///
+    /// - processes or containers that have no session record
+    /// - apps whose forked or warm sessions cannot start
+    /// - unresponsive file systems
+    /// - a full disk
     public AlertSource alerts() {
         return () -> Stream.of(
                         orphans,
@@ -369,8 +374,8 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         drain.stopAcceptingSessions();
     }
 
-    /// Stops accepting new sessions, stops each live session as its kind requires, and waits for the sessions to
-    /// end. The demo uses this method to leave no processes behind.
+    /// Stops accepting new sessions, stops all live sessions, and waits for them to end. Each session follows the
+    /// stop procedure of its app kind. The demo uses this method to leave no processes behind.
     /// @return the number of sessions that are still running when the timeout expires
     public int stopAll(End reason, Duration timeout) throws InterruptedException {
         return drain.stopAll(reason, timeout);
@@ -394,7 +399,8 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         log.info("agent stopped node={} sessions_left_running={}", name().value(), drain.liveSessionCount());
     }
 
-    /// Lets the supervisors of parent processes and warm sessions start and stop sessions that have no user.
+    /// Starts and stops sessions that have no user, on behalf of `ForkParentSupervisor` and
+    /// `WarmSessionSupervisor`.
     private final class SupervisorNode implements ForkParentSupervisor.Node, WarmSessionSupervisor.Node {
         @Override
         public StartResult start(SessionKey key, App app) throws InterruptedException {

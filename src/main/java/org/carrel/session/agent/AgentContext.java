@@ -33,8 +33,8 @@ import org.carrel.session.kind.KindDriver.SessionCredential;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The dependencies that the agent's components share. All of them are thread-safe.
-/// @param launchers the launchers, each identified by its name; the first that supports an app starts its sessions
+/// The dependencies that the agent's components share. All dependencies are thread-safe.
+/// @param launchers the launchers, each identified by its name. Each app uses the first launcher that supports it
 /// @param appFiles runs operations on app directories with a timeout
 record AgentContext(
         AgentSettings settings,
@@ -103,8 +103,7 @@ record AgentContext(
                 .findFirst();
     }
 
-    /// Returns the description of a workload that is published in the session's state once the workload has a
-    /// handle.
+    /// Describes a launched process or container, for use in the session's state.
     Workload workload(Handle handle, Endpoint endpoint) {
         return new Workload(handle, endpoint, pid(handle));
     }
@@ -211,8 +210,10 @@ record AgentContext(
         }
     }
 
-    /// Retries the record writes that failed because the disk was full, if space is available again. Otherwise, the
-    /// next agent would report a session that has ended in the meantime as lost.
+    /// If the disk has space again, saves the session records that could not be written while it was full.
+    ///
+    /// A session may have ended while the disk was full. Without its updated record, Carrel would report that
+    /// session as lost after the next restart.
     void retryFailedWrites() {
         List<SessionRuntime> unwritten =
                 runtimes.values().stream().filter(SessionRuntime::isUnwritten).toList();

@@ -31,9 +31,10 @@ import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes all decisions about this node's sessions on a single thread that reads events from a queue. The thread
-/// performs no I/O and passes effects to a handler instead. A caller receives its response only after the view that
-/// reflects the decision has been published.
+/// Makes all decisions about this node's sessions on a single thread, which reads events from a queue. The thread
+/// performs no I/O. Instead, it passes each resulting `NodeEffect` to a handler.
+///
+/// The loop publishes the updated `View` before it responds to a caller.
 final class AgentEventLoop implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AgentEventLoop.class);
     private static final int MAX_QUEUED_EVENTS = 1024;
@@ -84,8 +85,7 @@ final class AgentEventLoop implements AutoCloseable {
     }
 
     /// Submits an event and waits for the response.
-    /// @return empty if the queue is full or the response times out, in which case the caller cannot rely on any
-    ///     outcome
+    /// @return empty if the queue is full or the response times out. The event then may or may not take effect
     Optional<NodeAnswer> request(NodeEvent event) throws InterruptedException {
         QueuedEvent queued = new QueuedEvent(event, new CompletableFuture<>());
         if (closed || !queue.offer(queued, ENQUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) return Optional.empty();
@@ -109,7 +109,7 @@ final class AgentEventLoop implements AutoCloseable {
         refresh = true;
     }
 
-    /// Requests that the node's current facts be published within one tick.
+    /// Makes the event loop publish the current `NodeFacts` within one tick.
     void refresh() {
         refresh = true;
     }

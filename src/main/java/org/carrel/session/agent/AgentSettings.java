@@ -14,14 +14,14 @@ import org.carrel.domain.session.SessionId;
 /// The configuration of an agent.
 /// @param version the Carrel version that is displayed for the node
 /// @param stateDirectory contains `journal/<id>/{record,record.bak,log.1…}` and the files "epoch", "usual-starts" and
-///     "lock". The journal has mode 0700, because sessions must not write their own records. The launcher stores the
-///     sessions' current logs and files.
+///     "lock". The journal has mode 0700, because sessions must not write their own records. The sessions' current logs
+///     and files are not here; the launcher stores them
 /// @param runDirectory contains the sockets, as `<id>/s`. The path must be short, because a Unix socket path is limited
-///     to 100 bytes.
-/// @param reservationTimeout how long a session may wait in the queue before it starts
+///     to 100 bytes
+/// @param reservationTimeout how long a session may wait in the queue
 /// @param endedRetention how long an ended session and its log are kept
 /// @param sampleInterval the interval between measurements of CPU, memory and idle time
-/// @param diskReserveBytes the minimum free space on the state directory's disk that is required to start a session
+/// @param diskReserveBytes no session starts if the state directory's disk has less free space than this
 /// @param logBytes the size above which a session's log is rotated (copied and truncated)
 /// @param logCopies the number of rotated logs to keep, which may be 0
 /// @param isolation a sentence that describes how this node isolates users from each other
@@ -55,9 +55,7 @@ public record AgentSettings(
         require(logCopies >= 0 && logCopies <= 20, "the number of rotated logs to keep must be between 0 and 20");
     }
 
-    /// Returns the default settings. Sessions wait in the queue for up to 5 minutes, ended sessions are shown for
-    /// 10 minutes, and usage is sampled every 10 seconds. The disk reserve is 64 MiB. Logs are rotated at 10 MiB,
-    /// and 2 rotated logs are kept.
+    /// Returns settings with the default timeouts, disk reserve and log rotation.
     public static AgentSettings of(
             NodeName node,
             String version,

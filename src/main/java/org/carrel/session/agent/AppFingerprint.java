@@ -26,9 +26,11 @@ import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Secret;
 import org.carrel.session.kind.KindDriver.Site;
 
-/// Computes a short hexadecimal digest that identifies the version of an app that a parent process or warm session
-/// would load now. The digest covers the app's settings, the launch command, and the name, size and modification time
-/// of up to 5,000 non-hidden files in the app's directory.
+/// Computes a short hexadecimal digest of an app's current version. Parent processes and warm sessions load an app in
+/// advance, and the digest shows whether they are outdated.
+///
+/// The digest covers the app's settings, its launch command and up to 5,000 non-hidden files in its directory. Each
+/// file contributes its name, size and modification time.
 final class AppFingerprint {
     private static final int MAX_FILES = 5_000;
     private static final int DIGITS = 16;
@@ -39,16 +41,15 @@ final class AppFingerprint {
 
     private AppFingerprint() {}
 
-    /// Returns the fingerprint for a parent process.
-    /// @param files the app's file listing, as produced by this class
+    /// Returns the fingerprint for a parent process, from which sessions are forked.
+    /// @param files the result of `listFiles`
     static String digest(NodeName node, App app, Forking forking, List<String> files) {
         return digest(node, forking.parent(app, PLACEHOLDER_SITE), files, List.of());
     }
 
-    /// Returns the fingerprint for a warm session, which also covers the resources and limits that the session is
-    /// started with.
+    /// Returns the fingerprint for a warm session. This fingerprint also covers the session's resources and limits.
     /// @param edition the edition that the `Launcher` reports for the app
-    /// @param files the app's file listing, as produced by this class
+    /// @param files the result of `listFiles`
     static String digest(NodeName node, App app, KindDriver driver, Optional<String> edition, List<String> files) {
         return digest(
                 node,
@@ -65,8 +66,8 @@ final class AppFingerprint {
                                         .orElse("")));
     }
 
-    /// Returns a value that changes when the release or its secrets change. The value must not reveal the secrets,
-    /// because the fingerprint is part of a session's name.
+    /// Returns a value that changes when a published app's release or secrets change. The value goes into the
+    /// fingerprint, and the fingerprint appears in session names. The value must therefore not reveal the secrets.
     private static String secretsVersion(Published published) {
         return published.release() + published.secrets().hashCode();
     }
@@ -81,9 +82,10 @@ final class AppFingerprint {
         return HexFormat.of().formatHex(Digests.sha256(String.join("\0", all))).substring(0, DIGITS);
     }
 
-    /// Lists the app's files with their sizes and modification times. The traversal is breadth-first, so if there
-    /// are too many files, `app.R` is included and a nested library is not. Unreadable files are skipped, because
-    /// the parent process reports a more useful error.
+    /// Lists up to `MAX_FILES` of the app's files, with their sizes and modification times.
+    ///
+    /// The traversal is breadth-first, so the limit cuts off nested libraries rather than `app.R`. Unreadable files
+    /// are skipped, because the process that loads the app reports a more useful error.
     static List<String> listFiles(App app) {
         return app.directory().map(directory -> listFiles(Path.of(directory))).orElse(List.of());
     }
@@ -120,8 +122,8 @@ final class AppFingerprint {
         return path + " " + attributes.size() + " " + attributes.lastModifiedTime();
     }
 
-    /// Returns the attributes of the link's target if the target is a regular file. Linked directories are not
-    /// followed, because apps use them for output.
+    /// If the link points to a regular file, returns that file's attributes. Otherwise, returns the link's own
+    /// attributes. Links to directories are not followed, because apps write their output to such directories.
     private static BasicFileAttributes targetAttributes(Path link, BasicFileAttributes own) {
         try {
             BasicFileAttributes file = Files.readAttributes(link, BasicFileAttributes.class);

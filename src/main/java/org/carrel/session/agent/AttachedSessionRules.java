@@ -7,9 +7,10 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.session.kind.KindDriver;
 
-/// Enforces the limits on sessions of attached apps, which run in an existing server. An account can have one such
-/// session on each machine. If all machines share the account's files, the account can have only one session in total,
-/// because two sessions would write the same files.
+/// Limits the sessions of attached apps. These sessions run inside an existing server, such as RStudio Server.
+///
+/// A user can have one session of such an app on each node. If the nodes share the user's files, the limit is one
+/// session in the whole cluster, because two sessions would write the same files.
 final class AttachedSessionRules {
     private AttachedSessionRules() {}
 

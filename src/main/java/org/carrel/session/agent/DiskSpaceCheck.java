@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.machine.NodeName;
 
-/// Checks whether the disk of the state directory is writable and has enough space for new sessions. Running sessions
-/// are not affected. This class is thread-safe.
+/// Checks whether the state directory's disk is writable and has enough space for new sessions. A failed check does not
+/// affect running sessions. This class is thread-safe.
 final class DiskSpaceCheck implements AlertSource {
     private final NodeName node;
     private final Path directory;
@@ -33,8 +33,10 @@ final class DiskSpaceCheck implements AlertSource {
         lastWriteError = Optional.empty();
     }
 
-    /// Returns a message that explains why no session can start and what to do, or empty if the disk is usable.
-    /// After a failed write, this method attempts a test write, so that the node recovers automatically.
+    /// If the disk prevents sessions from starting, returns a message that says why and what to do.
+    ///
+    /// After a write has failed, each call attempts a test write. As soon as a test write succeeds, the node
+    /// accepts sessions again.
     Optional<String> findProblem() {
         try {
             long free = Files.getFileStore(directory).getUsableSpace();

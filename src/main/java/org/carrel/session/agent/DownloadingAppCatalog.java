@@ -33,19 +33,20 @@ import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An app catalog that downloads the files of apps that have a configured source, and gives each such app its local
-/// directory.
+/// An app catalog that downloads the files of each app that has a `source` setting. The app's catalog entry then points
+/// to the downloaded directory.
 ///
-/// Downloads start automatically when the settings name a source, and a few run at a time. Until the files are
-/// available, the app's entry reports the progress or failure as its problem. When the settings name another revision,
-/// new sessions use the previous revision until the download is complete.
+/// Downloads start automatically, and a few run at a time. Until an app has files, `Entry.problem` reports the
+/// download's progress or failure. If `source` changes to a new revision, new sessions use the old revision until the
+/// download is complete.
 public final class DownloadingAppCatalog extends ForwardingAppCatalog implements AlertSource, AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    /// How long the result of checking an app's other prerequisites is cached. The check can be slow.
+    /// How long to cache the result of checking whether a downloaded app can start. The check can be slow.
     private static final Duration PROBLEM_CACHE_TIME = Duration.ofSeconds(30);
     /// Several downloads run in parallel, so that a slow download does not delay the others.
     private static final int MAX_CONCURRENT_DOWNLOADS = 3;
-    /// The number of an app's old revisions to keep on disk, in addition to the new revision and those in use.
+    /// The number of old revisions to keep on disk for each app. The new revision, and any revision that a session
+    /// uses, are kept regardless of this limit.
     private static final int RETAINED_REVISIONS = 2;
 
     private static final String PENDING_MESSAGE = "the app's files are waiting to be downloaded";
@@ -67,8 +68,8 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
 
     /// The download state of one app on this machine.
     /// @param wanted the source that the settings specify
-    /// @param files the directory with the app's files, which is that of a previous revision until the download is
-    ///     complete
+    /// @param files the directory with the app's files. Until the download is complete, this is a previous
+    ///     revision's directory
     /// @param problem the reason why the app cannot be started
     /// @param failures the number of consecutive failed downloads
     /// @param nextCheckNanos the earliest time of the next check, as a `System.nanoTime` value

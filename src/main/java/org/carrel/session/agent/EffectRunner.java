@@ -29,7 +29,8 @@ final class EffectRunner implements AutoCloseable {
     private final SessionShutdown stop;
     /// Runs short tasks. Shutdown lets these tasks finish, because their last step writes a session record.
     private final ExecutorService shortTasks = Executors.newVirtualThreadPerTaskExecutor();
-    /// Runs tasks that may wait for a workload. Shutdown interrupts these tasks, and the next agent resumes them.
+    /// Runs tasks that may wait for a session's process or container. Shutdown interrupts these tasks, and the
+    /// agent resumes them after Carrel restarts.
     private final ExecutorService longTasks = Executors.newVirtualThreadPerTaskExecutor();
 
     private volatile boolean closed;

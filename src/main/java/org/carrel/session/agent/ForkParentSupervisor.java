@@ -40,14 +40,17 @@ import org.carrel.session.kind.KindDriver.Site;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains one parent process for each app whose sessions are forked, and selects the parent for each new session
-/// (docs/adr/0030). A parent is an ordinary session whose key contains the fingerprint of the loaded app, so this class
-/// only needs to remember failures.
+/// Maintains the parent processes from which sessions are forked (docs/adr/0030). Each app that uses forking has one
+/// current parent. This class also selects the parent for each new session.
 ///
-/// An outdated parent forks no new sessions. It keeps running while any session that may have been forked from it is
-/// live, because such a session may use files that the parent created while loading the app.
+/// A parent runs as an ordinary session, and its session key contains the `AppFingerprint`. The session list therefore
+/// shows which parents are current, and this class stores only failures.
+///
+/// An outdated parent forks no new sessions. Its existing children may use files that it created while loading the app.
+/// The parent therefore keeps running until all its possible children have ended.
 final class ForkParentSupervisor implements AlertSource, AutoCloseable {
-    /// The age at which a parent is replaced, because packages may have been updated.
+    /// The age at which a parent process is replaced. The packages that it loaded may have been updated in the
+    /// meantime.
     static final Duration MAX_AGE = Duration.ofHours(24);
 
     /// The maximum number of parents for one app, including outdated parents.
@@ -111,7 +114,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
                 .orElseGet(() -> forking.get().unforked(app, site, reasonForNotForking(app.id(), fingerprint)));
     }
 
-    /// Returns the fingerprint of the app version that a parent would load now.
+    /// Returns the fingerprint that a parent process would get if it loaded the app now.
     /// @param files the file listing from `AppFingerprint`
     /// @return empty if the app does not use forking or never runs on this node
     Optional<String> fingerprint(App app, KindDriver driver, List<String> files) {
@@ -126,8 +129,8 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
                 .map(forking -> AppFingerprint.digest(agentContext.settings().node(), app, forking, files));
     }
 
-    /// Returns whether new sessions of the app should wait, because a parent with this fingerprint is expected to
-    /// be ready soon.
+    /// Returns whether a parent process with this fingerprint is expected to be ready soon. If so, new sessions of
+    /// the app should wait for that parent.
     boolean isParentPending(AppId app, String fingerprint) {
         List<Session> parents = live(app);
         List<Session> matching = parents.stream()
@@ -213,8 +216,9 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
         if (upToDate.isEmpty() && all.size() < MAX_PARENTS_PER_APP) start(app, fingerprint, all, node);
     }
 
-    /// Stops a parent unless a live session may have been forked from it.
-    /// @param replacedAt the time from which sessions were forked from a newer parent
+    /// Stops an outdated parent process. If a live session may have been forked from that parent, this method does
+    /// nothing.
+    /// @param replacedAt the time at which a newer parent took over the forking
     private void retire(Session parent, Instant replacedAt, Node node) throws InterruptedException {
         boolean needed = !live(one -> one.app().equals(parent.app())
                         && !one.owner().is(Role.ITSELF)
@@ -267,8 +271,8 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
         }
     }
 
-    /// Returns the new attempt state when the most recent parent must be replaced because it is too old or has
-    /// ended.
+    /// Returns the state for the next attempt to start a parent process. Called when the app's latest parent is too
+    /// old or has ended.
     private Attempt nextAttempt(AppId app, Attempt last, SessionId parentId) {
         Optional<Session> parent = views.current().session(parentId);
         if (parent.filter(one -> one.state().isLive()).isPresent()) return initialAttempt(last.fingerprint());
@@ -278,8 +282,8 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
         return recordFailure(app, settled ? initialAttempt(last.fingerprint()) : last, lastLines(parentId));
     }
 
-    /// Returns the initial state for a fingerprint. The first attempt waits until the next check finds the same
-    /// fingerprint, so that partly copied files are not loaded.
+    /// Returns the state for the first attempt to start a parent process with this fingerprint. The app's files may
+    /// be only partly copied. The attempt therefore waits until the next periodic check finds the same fingerprint.
     private static Attempt initialAttempt(String fingerprint) {
         return new Attempt(
                 fingerprint,
@@ -323,7 +327,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
         int failures = last.failures() + 1;
         Duration pause = RestartBackoff.delay(failures);
         log.warn(
-                "could not start parent process app={} failures={} because=\"{}\"",
+                "could not start parent process app={} failures={} reason=\"{}\"",
                 app,
                 failures,
                 refusal.orElse(lines.isEmpty() ? "the process exited" : lines.getLast()));

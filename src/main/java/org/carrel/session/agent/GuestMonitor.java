@@ -18,11 +18,15 @@ import org.carrel.launch.LocalProcesses.Activity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tracks guests, who are users that signed in directly to the server of an attached app. Their resource usage is
-/// measured with every sample and counts toward the node's capacity. Carrel never interferes with their processes.
+/// Tracks guests. A guest is a user who signed in directly to an attached app's server, such as RStudio Server, without
+/// going through Carrel.
+///
+/// Carrel measures the guests' resource usage periodically, and counts it toward the node's capacity. Carrel never
+/// interferes with their processes.
 final class GuestMonitor {
     private static final Logger log = LoggerFactory.getLogger(GuestMonitor.class);
-    /// The time allowed between a user's capacity request and the new session taking over the guest's process.
+    /// When a guest requests a Carrel session, the guest's R process becomes that session. This is the time allowed
+    /// for the transition, during which the process does not count as guest usage.
     private static final long EXPECTED_NANOS = Duration.ofSeconds(30).toNanos();
     /// The number of millicores in one percent of a core.
     private static final int MILLICORES_PER_PERCENT = 10;
@@ -30,7 +34,8 @@ final class GuestMonitor {
     private final AgentContext agentContext;
     /// The usage history for each guest key. Only the session monitor's thread accesses this map.
     private Map<String, UsageHistory> histories = new HashMap<>();
-    /// The time of the latest request for each account whose user is requesting a session on this node.
+    /// For each guest who is requesting a Carrel session on this node, the time of the latest request. The key is
+    /// the guest's account name.
     private final Map<String, Long> expected = new ConcurrentHashMap<>();
     private volatile List<Guest> current = List.of();
 
@@ -66,8 +71,9 @@ final class GuestMonitor {
         if (shouldReport) reportUsage();
     }
 
-    /// Records that the user is requesting a session on this node. If the user already has an R process as a guest,
-    /// that process will become the session and must not be counted twice.
+    /// Records that the user is requesting a session on this node. The user may already have an R process from
+    /// signing in directly to the app's server. That process will become the session, so its resources must not
+    /// also count as guest usage.
     void expect(Owner user, App app) throws InterruptedException {
         var account = app.attachment().flatMap(attached -> attached.accountOf(user));
         if (account.isEmpty()

@@ -11,8 +11,8 @@ import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reports an alert for each user or app path that a session needed and whose file system is not responding. This class
-/// keeps no state, so an alert clears as soon as the file system responds.
+/// Reports an alert for each path on an unresponsive file system. Only the user and app paths that sessions have needed
+/// are covered. This class keeps no state, so an alert clears as soon as the file system responds.
 record HungFileAlerts(AgentContext agentContext) implements AlertSource {
     private static final Logger log = LoggerFactory.getLogger(HungFileAlerts.class);
 

@@ -10,11 +10,11 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A session's idle time, stored next to its record so that restarting Carrel does not reset the idle timer. The timer
-/// is paused while Carrel is down, because nobody can use the session during that time.
+/// A session's idle times, stored in a file next to the session's record so that restarting Carrel does not reset them.
+/// Time during which Carrel is down does not count as idle, because nobody can use the session then.
 ///
-/// The file can be up to a minute out of date. It is never synced to disk, because a machine crash ends the sessions
-/// anyway.
+/// The file can be up to a minute out of date. Carrel never calls fsync on it, because a machine crash ends the
+/// sessions anyway.
 /// @param sinceInput the time since the user's last input
 /// @param sinceBusy the time since the session was last busy or computing
 record LastUseFile(Duration sinceInput, Duration sinceBusy) {

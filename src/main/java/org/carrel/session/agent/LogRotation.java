@@ -13,15 +13,20 @@ import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Rotates the logs of live sessions. Rotation has its own virtual thread, because a program can write a gigabyte per
-/// second and other work must not delay the checks. While a session floods its log, the checks run more often. The
-/// extra disk usage is then limited to the rotated logs plus the output of one `FLOOD_CHECK_INTERVAL`.
+/// Rotates the logs of live sessions.
+///
+/// A program can write a gigabyte per second, so other work must not delay the size checks. They therefore run on their
+/// own virtual thread.
+///
+/// While a session floods its log, a check runs every `FLOOD_CHECK_INTERVAL`. The log can then exceed its size limit
+/// only by the output of one such interval. The rotated logs take additional space.
 final class LogRotation implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogRotation.class);
     /// The normal interval between checks. Each check costs one system call per session.
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
-    /// How long to wait while there are no live sessions. A new session ends the wait early.
+    /// The interval between log size checks while there are no live sessions. A new session triggers an earlier
+    /// check.
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration FLOOD_CHECK_INTERVAL = Duration.ofMillis(20);

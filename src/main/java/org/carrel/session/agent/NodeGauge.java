@@ -13,8 +13,8 @@ import org.carrel.launch.HostCpuSampler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the machine's CPU usage, memory usage and load from /proc. If Carrel's cgroup has a lower memory limit than
-/// the machine, that limit is used. This class is not thread-safe.
+/// Reads the machine's CPU usage, memory usage and load from /proc. If the memory limit of Carrel's cgroup is less than
+/// the machine's memory, the gauge reports that limit as the total. This class is not thread-safe.
 final class NodeGauge {
     private static final Logger log = LoggerFactory.getLogger(NodeGauge.class);
     /// In cgroup v1, a number close to 2^63 means that there is no limit.

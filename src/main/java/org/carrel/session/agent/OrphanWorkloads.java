@@ -9,8 +9,8 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LocalLauncher;
 
-/// Reports an alert for each running workload that carries Carrel's marker but has no session record. The owner of such
-/// a workload is unknown, so Carrel neither allows access to the workload nor stops it.
+/// Reports an alert for each orphan. An orphan is a running process or container that is marked as a Carrel session but
+/// has no session record. Its owner is unknown, so Carrel neither allows access to the orphan nor stops it.
 final class OrphanWorkloads implements AlertSource {
     private final AgentContext agentContext;
     private final Map<SessionId, Handle> found;

@@ -24,7 +24,7 @@ public final class PageErrorMonitor implements AutoCloseable {
     private final Agent agent;
     private final Reporter reporter;
     private final InstantSource clock;
-    /// A log is read only if its size has changed.
+    /// The size of each session's log at the last check. A log is read again only if its size has changed.
     private final Map<SessionId, Long> logSizes = new HashMap<>();
     private final ViewFollower follower;
 

@@ -13,9 +13,10 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.session.access.SocketOwner;
 import org.carrel.session.kind.KindDriver;
 
-/// Checks whether a workload responds. The probe either sends one HTTP/1.1 request and reads the status line, or waits
-/// for the server's greeting, and then disconnects. The methods block. Interrupting the thread closes the connection
-/// and aborts the probe.
+/// Checks whether a session's app responds. An HTTP probe sends one HTTP/1.1 request and reads the status line. A
+/// greeting probe waits for the app's first bytes. Both probes then disconnect.
+///
+/// The methods block. Interrupting the thread closes the connection and aborts the probe.
 final class ReadinessProbe {
 
     private ReadinessProbe() {}

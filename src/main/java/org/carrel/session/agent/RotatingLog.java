@@ -35,8 +35,8 @@ record RotatingLog(WorkloadLog current, Path rotatedDirectory, long maxBytes, in
         return all;
     }
 
-    /// Rotates the log if it exceeds the size limit. Output that is written between the copy and the truncation is
-    /// lost.
+    /// If the log exceeds the size limit, copies the log and then truncates it. Output that is written between
+    /// these two steps is lost.
     /// @return whether the log was rotated
     boolean rotate() throws IOException {
         // A launcher that stores logs elsewhere limits their size itself.

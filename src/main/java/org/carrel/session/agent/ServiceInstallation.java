@@ -21,9 +21,10 @@ import org.carrel.domain.app.AppId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One run of a service's `install` command. The command runs as Carrel's own system user for at most one hour. Up to 1
-/// MiB of output is saved to a file, and callers can follow the last 2,000 lines. The command stops when Carrel stops,
-/// and the next Carrel process runs it again.
+/// One run of a service's `install` command. The command runs as Carrel's own system user for at most one hour. If
+/// Carrel stops, it stops the command and runs it again after the restart.
+///
+/// Up to 1 MiB of output is saved to a file. Callers can read the last 2,000 lines while the command runs.
 final class ServiceInstallation {
     private static final Logger log = LoggerFactory.getLogger(ServiceInstallation.class);
     static final Duration TIMEOUT = Duration.ofHours(1);
@@ -79,7 +80,8 @@ final class ServiceInstallation {
         return failure;
     }
 
-    /// @param lines the output from the requested line onward, as far as it is still buffered
+    /// Part of the install command's output.
+    /// @param lines the output from the requested line onward. Lines that are no longer buffered are omitted
     /// @param next the line number to request next
     record Output(List<String> lines, long next) {}
 

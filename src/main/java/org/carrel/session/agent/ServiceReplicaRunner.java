@@ -47,7 +47,8 @@ final class ServiceReplicaRunner {
     private long readySince;
     private long notBefore = System.nanoTime();
 
-    /// @param session the replica's newest session, because other threads can ask for the status before the first step
+    /// @param session the replica's newest session. It provides the initial status, which other threads may read
+    ///     before the first call to `step`
     ServiceReplicaRunner(SessionKey key, Optional<Session> session, Node node) {
         this.live = session.filter(it -> it.state().isLive());
         this.key = key;
@@ -117,8 +118,8 @@ final class ServiceReplicaRunner {
         }
     }
 
-    /// Returns whether the service is installed. Starts the installation if necessary, and records a successful
-    /// installation once it has finished.
+    /// Returns whether the service is installed, and advances the installation if it is not. One call starts the
+    /// install command. After the command has succeeded, a later call records the service as installed.
     private boolean isInstalled(App app) {
         List<String> command = app.service().orElseThrow().install();
         if (command.isEmpty() || node.isInstalled(app)) return true;

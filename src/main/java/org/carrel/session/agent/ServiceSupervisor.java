@@ -37,14 +37,16 @@ import org.carrel.session.StartResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this node's service replicas running and stops the replicas that are no longer wanted. A service is wanted if
-/// the node's metadata lists it or its settings specify a number of replicas per node. The desired state is stored on
-/// disk, so it still applies after a crash. Each replica is an ordinary session.
+/// Keeps this node's service replicas running, and stops the replicas that are no longer wanted. Each replica is an
+/// ordinary session.
+///
+/// A service is wanted if the node's metadata lists the service, or if the service's settings specify a number of
+/// replicas per node. Both sources are on disk, so they still apply after a crash.
 final class ServiceSupervisor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ServiceSupervisor.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
-    /// How long to wait while this node has no services. Adding a service to the metadata publishes a view, which
-    /// ends the wait early.
+    /// The interval between checks while this node has no services. Adding a service to the node's metadata
+    /// triggers an earlier check.
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
 
     private final Agent agent;
@@ -72,7 +74,8 @@ final class ServiceSupervisor implements AutoCloseable {
         thread.start();
     }
 
-    /// Rebuilds the list of wanted services from the running services, after the metadata has been lost.
+    /// Records in the node's metadata that the currently running services should keep running. Called after the
+    /// metadata has been lost.
     private void restoreFromRunningServices() {
         Set<AppId> running = new HashSet<>();
         for (SessionKey key : live(agent.current()).keySet()) if (!runsOnEveryNode(key.app())) running.add(key.app());

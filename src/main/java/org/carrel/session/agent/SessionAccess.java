@@ -143,13 +143,14 @@ final class SessionAccess implements Admission {
                 .orElse(FrontRules.DEFAULT_CONNECTIONS);
     }
 
-    /// The access decision for one state of a session and one `AccessRightsMonitor.version`.
+    /// A cached access decision. It is valid until the session or `AccessRightsMonitor.version` changes.
     private record CachedDecision(Session session, long version, boolean allowed) {}
 
     private final class SessionLease implements Lease {
         private final SessionId id;
         private final Principal principal;
-        /// The participant's role, or empty if the user is not a participant.
+        /// The role with which the user joined another user's session, or empty if the user is not such a
+        /// participant.
         private final Optional<ShareRole> role;
 
         private final SessionRuntime sessionRuntime;

@@ -28,9 +28,9 @@ import org.carrel.launch.Launcher.WorkloadStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reconnects to existing sessions each time the agent starts. Adoption reads the journal, scans for workloads that
-/// carry Carrel's marker, and checks the actual state of each workload. A workload is never killed on the basis of a
-/// stored record alone.
+/// Reconnects to existing sessions each time the agent starts. This class reads the session journal, and scans for
+/// processes and containers that are marked as Carrel sessions. It then checks the actual state of each one. A stored
+/// record alone never causes Carrel to kill a process or container.
 final class SessionAdoption {
     private static final Logger log = LoggerFactory.getLogger(SessionAdoption.class);
     private static final Duration RESUMED_STOP_TIMEOUT = Duration.ofSeconds(60);

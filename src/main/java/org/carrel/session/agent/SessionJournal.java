@@ -33,8 +33,9 @@ final class SessionJournal {
     private final Path epochFile;
     private final Path drainFile;
 
-    /// @param unreadable the sessions for which neither file could be read
-    /// @param unwritten the sessions whose first record was never written, and for which nothing was launched
+    /// The result of reading the journal.
+    /// @param unreadable the sessions for which neither `record` nor `record.bak` could be read
+    /// @param unwritten the sessions whose first record was never written. Nothing was launched for these sessions
     record Contents(List<SessionRecord> records, List<SessionId> unreadable, List<SessionId> unwritten) {}
 
     private SessionJournal(Path root, Path state) {

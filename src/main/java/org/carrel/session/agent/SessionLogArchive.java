@@ -31,9 +31,11 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the last log lines of ended sessions after the sessions are no longer listed. Each session has one file, whose
-/// name starts with the session's end time. If the total size exceeds `MAX_TOTAL_BYTES`, the oldest files are deleted
-/// before their retention period ends.
+/// Keeps the last log lines of ended sessions, so that the lines remain available after the sessions leave the session
+/// list.
+///
+/// Each session has one file, whose name starts with the session's end time. If the files exceed `MAX_TOTAL_BYTES` in
+/// total, the oldest files are deleted before their retention period ends.
 public final class SessionLogArchive implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionLogArchive.class);
     private static final DateTimeFormatter TIME =
@@ -51,7 +53,7 @@ public final class SessionLogArchive implements AutoCloseable {
     private final Thread sweeper;
     private final ViewFollower views;
 
-    /// Reads the log of a session that is still in the view.
+    /// Reads the log of a session that the agent still lists.
     public interface LogReader {
         List<String> lastLines(SessionId session, int maxLines);
     }
@@ -68,7 +70,8 @@ public final class SessionLogArchive implements AutoCloseable {
         }
     }
 
-    /// @param onExpiry deletes any other stored data of the sessions that ended before the given time
+    /// @param onExpiry receives the cutoff time at each cleanup. It deletes the remaining data, such as written
+    ///     files, of sessions that ended before that time
     public SessionLogArchive(
             Views views, LogReader logReader, Consumer<Instant> onExpiry, Options options, InstantSource time)
             throws IOException {
@@ -148,8 +151,9 @@ public final class SessionLogArchive implements AutoCloseable {
         }
     }
 
-    /// Deletes the logs that have expired or exceed the size limit. File names start with the end time, so sorting
-    /// by name puts the oldest first.
+    /// Deletes the expired logs. If the archive still exceeds `MAX_TOTAL_BYTES`, also deletes the oldest remaining
+    /// logs. Each file name begins with the time at which the session ended, so sorting by name puts the oldest
+    /// first.
     void sweep() {
         onExpiry.accept(time.instant().minus(options.retention()));
         String oldest = TIME.format(time.instant().minus(options.retention()));

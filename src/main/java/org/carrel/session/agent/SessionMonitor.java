@@ -45,9 +45,9 @@ import org.carrel.session.kind.KindDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Monitors running sessions. It checks once a second whether they are alive, and measures their resource usage and
-/// idle time at each sample interval. The monitor runs on one virtual thread and queries the sessions in parallel for
-/// each sample.
+/// Monitors running sessions. Once a second, the monitor checks that each session is alive. At each sample interval, it
+/// measures the resource usage and idle time of all sessions in parallel. The monitoring loop runs on one virtual
+/// thread.
 final class SessionMonitor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SessionMonitor.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -121,7 +121,6 @@ final class SessionMonitor implements AutoCloseable {
         }
     }
 
-    /// Returns true if no session is live, in which case there is nothing to check until the next view or sample.
     private boolean hasNoLiveSessions() {
         return views.current().sessions().values().stream()
                 .noneMatch(session -> session.state().isLive());
@@ -144,8 +143,9 @@ final class SessionMonitor implements AutoCloseable {
             eventLoop.send(new NodeEvent.Present(session.id(), present));
     }
 
-    /// Checks that the app's warm sessions are alive before a user claims one, because claiming a dead session
-    /// would make the start fail. A session that cannot be checked in time is assumed to be alive.
+    /// Checks that the app's warm sessions are alive. Call this method before assigning a warm session to a user,
+    /// because a dead session would make the user's request fail. If a check times out, the session counts as
+    /// alive.
     void checkWarmSessions(AppId app) throws InterruptedException {
         List<Callable<Boolean>> checks = new ArrayList<>();
         for (Session session : views.current().sessions().values())
@@ -290,8 +290,8 @@ final class SessionMonitor implements AutoCloseable {
                 : driver.restoreNotice().map(what -> "; " + what).orElse("");
     }
 
-    /// Returns a stop verdict if the node is being drained and the session can be suspended and is not busy. The
-    /// session can then resume on another node.
+    /// Decides whether to suspend a session so that it can resume on another node. Returns a stop verdict if this
+    /// node is being drained, the session supports suspension, and the session is not busy.
     private Optional<IdleVerdict> drainVerdict(SampleTarget target, ActivitySignals useSignals) {
         boolean draining = views.current().nodes().stream()
                 .anyMatch(node -> node.name().equals(target.session().node()) && node.draining());

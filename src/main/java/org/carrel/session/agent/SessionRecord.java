@@ -23,19 +23,21 @@ import org.carrel.session.kind.KindDriver.Probe;
 import org.carrel.session.kind.KindDriver.RunningSession;
 import org.carrel.session.kind.KindDriver.Secret;
 
-/// The persistent data that is needed to find, serve and stop a session after a restart. The session is served
-/// according to this record, even if the app's settings change later.
+/// The stored data with which a restarted Carrel finds, serves and stops a session. Later changes to the app's settings
+/// do not affect this record.
+///
+/// The components from `chosen` onward have the same meaning as in `Session`.
 /// @param endpoint the address on which the session listens or will listen
 /// @param injectedHeaders the headers that the gateway adds to every request; they may contain secrets
-/// @param signOn the sign-on details, if the session's server requires its user to authenticate
+/// @param signOn how Carrel signs the user in to the app, if the app requires authentication
 /// @param startTimeout the maximum time from launch until the readiness check succeeds
-/// @param handle the workload's handle, which is present once the workload has been launched
+/// @param handle identifies the session's process or container; empty before the launch
 /// @param readyAt the time at which the readiness check first succeeded
 /// @param end the reason why the session is being stopped or has ended
-/// @param endedAt the time at which the session was found to have ended
-/// @param warmSince the original start time of a claimed warm session, in which case `since` is the time of the claim
+/// @param endedAt the time at which Carrel noticed that the session had ended
+/// @param warmSince for a warm session that was assigned to a user, the original start time. `since` is then the time
+///     of the assignment
 /// @param directory the app's directory at the time the session started
-/// @param chosen the selected options; this and the following components have the same meaning as in `Session`
 record SessionRecord(
         SessionId id,
         SessionKey key,
@@ -82,7 +84,7 @@ record SessionRecord(
         return with(handle, readyAt, Optional.of(how), Optional.of(at), account);
     }
 
-    /// Records the owner's account, unless the record already has one.
+    /// Returns a copy with the owner's account ID. If this record already has an account ID, returns it unchanged.
     SessionRecord boundTo(Optional<AccountId> owner) {
         return account.isPresent() || owner.isEmpty() ? this : with(handle, readyAt, end, endedAt, owner);
     }

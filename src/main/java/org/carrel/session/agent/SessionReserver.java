@@ -50,8 +50,8 @@ record SessionReserver(
         return start(key, app, requestId, warmFingerprint(app));
     }
 
-    /// Returns the fingerprint that a warm session must have to be claimed (see `NodeEvent.Start.warm`). Also
-    /// checks which of the app's warm sessions are still alive.
+    /// Returns the `AppFingerprint` that a warm session must have to be assigned to a user (see
+    /// `NodeEvent.Start.warm`). This method also checks that the app's warm sessions are still alive.
     private Optional<String> warmFingerprint(App app) throws InterruptedException {
         Optional<String> fingerprint = warmSupervisor.fingerprint(app);
         if (fingerprint.isPresent()) sessionMonitor.checkWarmSessions(app.id());
@@ -156,7 +156,8 @@ record SessionReserver(
                 .orElseGet(() -> new StartResult.Impossible(BUSY));
     }
 
-    /// Returns an ID for a new shared session if the app has several seats per process. See `NodeEvent.Start`.
+    /// If several users share each process of the app, returns an ID to use in case a new shared process is needed.
+    /// See `NodeEvent.Start`.
     private static Optional<SessionId> newSharedSessionId(App app, Optional<String> fingerprint) {
         return fingerprint.filter(_ -> app.launching().seats() > 1).map(_ -> AgentContext.newId());
     }

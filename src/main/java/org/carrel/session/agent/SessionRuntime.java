@@ -16,8 +16,8 @@ import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher.Usage;
 
-/// Holds the agent's in-memory data about one session apart from its lifecycle state, namely the session's record and
-/// recent activity. This class is thread-safe.
+/// Holds one session's record and recent activity in memory. The session's lifecycle state is in `NodeState` instead.
+/// This class is thread-safe.
 final class SessionRuntime {
     private static final long STOP_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -68,8 +68,11 @@ final class SessionRuntime {
         void write(SessionRecord record) throws IOException;
     }
 
-    /// Applies a change to the record and writes the result. Changes are serialized, so a concurrent update cannot
-    /// overwrite a user's claim. The in-memory record is updated even if the write fails.
+    /// Applies a change to the session record and writes the result to disk. If the write fails, the record still
+    /// changes in memory.
+    ///
+    /// Changes run one at a time. Otherwise, a concurrent change could undo the assignment of a warm session to a
+    /// user.
     void change(UnaryOperator<SessionRecord> change, RecordWriter writer) throws IOException {
         writeLock.lock();
         try {
@@ -115,8 +118,8 @@ final class SessionRuntime {
         usage = Optional.of(measured);
     }
 
-    /// Returns the session's measurements for the usage ledger. After a restart of Carrel, earlier usage becomes
-    /// available with the first sample.
+    /// Returns the session's measurements for the usage ledger. After Carrel restarts, the CPU and memory values
+    /// are 0 until the first sample. That sample includes the usage from before the restart.
     SessionObservation observation() {
         return new SessionObservation(
                 launched,
@@ -127,8 +130,8 @@ final class SessionRuntime {
                 record.handle().map(Handle::launcher).orElse(""));
     }
 
-    /// Returns the last time that a page of the session was observed to be open, or empty if this Carrel process
-    /// has seen none.
+    /// Returns when a browser was last seen to have the session open, or empty if that has not happened since
+    /// Carrel started.
     Optional<Instant> lastPage() {
         return lastPage;
     }
@@ -167,7 +170,8 @@ final class SessionRuntime {
         openLeases.addAndGet(change);
     }
 
-    /// Returns whether the session has received a request. An adopted session is assumed to have received one.
+    /// Returns whether the session has received a request. Always true for a session that was already running when
+    /// Carrel started.
     boolean wasVisited() {
         return visited;
     }

@@ -40,20 +40,25 @@ record SessionShutdown(AgentContext agentContext) {
     /// The maximum time for a session to save its state. Saving many gigabytes takes minutes.
     private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(10);
 
-    /// How long to watch for a restart after the last lease to an attached server has closed. The period exceeds
-    /// both the age of a launcher's cached status and the time that the server needs to start a process for a
-    /// request.
+    /// How long to watch whether an attached server, such as RStudio Server, restarts a session that Carrel has
+    /// stopped. The period begins when the session's last lease closes.
+    ///
+    /// The period is longer than the server needs to start a process. It is also longer than a launcher caches a
+    /// process's status.
     private static final Duration QUIET_PERIOD = Duration.ofMillis(1500);
-    /// The maximum time to wait for leases to close. Gateways close connections that last longer.
+    /// The maximum time to wait for a stopped session's leases to close. Gateways close any connection that stays
+    /// open longer.
     private static final Duration LEASE_CLOSE_TIMEOUT = Duration.ofSeconds(35);
 
     private static final int MAX_STOP_ATTEMPTS = 3;
     /// The maximum number of attempts to delete a session's files. The attempts span about an hour.
     private static final int MAX_DELETE_ATTEMPTS = 60;
 
-    /// Runs the stop steps of the session's kind, gentlest first, and then sends SIGKILL. The end is reported only
-    /// if it was observed. Otherwise, the node later requests a forced stop, which is ignored while a graceful stop
-    /// is still in progress.
+    /// Stops a session. Runs the app kind's stop steps, gentlest first, and then sends SIGKILL.
+    ///
+    /// This method reports that the session has ended only if it sees the process exit. Without that report, the
+    /// agent later calls this method again with `force`. While a graceful stop is still in progress, a forced call
+    /// does nothing.
     void stop(Session session, Workload workload, boolean force) throws InterruptedException {
         Optional<SessionRuntime> sessionRuntime = agentContext.runtimeOf(session.id());
         if (force && sessionRuntime.filter(SessionRuntime::isAwaitingStop).isPresent()) return;
@@ -85,8 +90,9 @@ record SessionShutdown(AgentContext agentContext) {
         return true;
     }
 
-    /// Stops a session of an attached server. The server keeps running and starts a new workload for any request
-    /// that was in flight, so the stop is repeated until the session stays stopped.
+    /// Stops a session inside an attached server, such as RStudio Server. The server keeps running, and a request
+    /// that is still in flight makes it restart the session. This method therefore stops the session repeatedly, up
+    /// to `MAX_STOP_ATTEMPTS` times.
     private boolean stopAttached(SessionId id, Workload workload, SessionRuntime sessionRuntime)
             throws InterruptedException {
         for (int round = 1; round <= MAX_STOP_ATTEMPTS; round++) {
@@ -98,10 +104,10 @@ record SessionShutdown(AgentContext agentContext) {
         return true;
     }
 
-    /// Waits for the workload to stop gracefully, and extends the wait while the workload is saving its state.
-    ///
-    /// @param targetPid the PID of the process that was asked to stop. A different PID means that a request started
-    ///     a new process, which has not been asked yet.
+    /// Waits for the session's process to exit gracefully. While the process is saving its state, the wait extends
+    /// beyond the timeout.
+    /// @param targetPid the PID of the process that was asked to stop. If the session's PID changes, the wait ends:
+    ///     an incoming request has started a new process, which has not been asked to stop
     private boolean awaitGracefulExit(
             Duration timeout, Handle handle, OptionalLong targetPid, SessionRuntime sessionRuntime)
             throws InterruptedException {
@@ -161,7 +167,7 @@ record SessionShutdown(AgentContext agentContext) {
         if (isNewlyEnded && session.state() instanceof Ended(var end, var at)) {
             sessionRuntime.ifPresent(known -> agentContext.updateRecord(known, before -> before.ended(end, at)));
             log.info(
-                    "session ended session={} app={} owner={} why={}",
+                    "session ended session={} app={} owner={} reason={}",
                     id,
                     session.app(),
                     session.owner(),
@@ -192,8 +198,10 @@ record SessionShutdown(AgentContext agentContext) {
         removeSocket(id);
     }
 
-    /// Deletes the files and the record of an ended session. Retries if the files are still in use, because a
-    /// visitor's UID stays allocated until they are deleted. If all attempts fail, the next agent tries again.
+    /// Deletes the files and the record of an ended session.
+    ///
+    /// If the files are still in use, this method retries. The retries matter because an anonymous visitor's UID
+    /// stays allocated until the files are gone. If all attempts fail, Carrel tries again after its next restart.
     void forget(SessionId id) throws InterruptedException {
         Launcher launcher = agentContext.launcherOf(id);
         agentContext.runtimes().remove(id);
@@ -263,8 +271,10 @@ record SessionShutdown(AgentContext agentContext) {
         return true;
     }
 
-    /// Sleeps for a period that grows with the time already waited. Most workloads exit within milliseconds, so
-    /// short initial pauses spare the user a delay and keep the ledger's end time accurate.
+    /// Sleeps between two checks for a process's exit. The pause grows with the time already waited.
+    ///
+    /// Most processes exit within milliseconds. Short initial pauses detect that promptly, which saves the user a
+    /// delay and keeps the end time in the usage ledger accurate.
     private static void pause(long waited) throws InterruptedException {
         Thread.sleep(
                 Duration.ofNanos(Math.clamp(waited / 8, MIN_POLL_INTERVAL.toNanos(), MAX_POLL_INTERVAL.toNanos())));
@@ -274,8 +284,8 @@ record SessionShutdown(AgentContext agentContext) {
         return agentContext.inspect(handle) instanceof WorkloadStatus.Alive;
     }
 
-    /// Returns the current PID of an attached server's workload, whose process can be replaced. Returns empty for
-    /// other workloads, which keep the same process.
+    /// Returns the current PID of a session inside an attached server, because such a server can replace the
+    /// session's process. For all other sessions, the process never changes and the result is empty.
     private OptionalLong pid(Handle handle) {
         return agentContext.isAttached(handle) ? agentContext.pid(handle) : OptionalLong.empty();
     }

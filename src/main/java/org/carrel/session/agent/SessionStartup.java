@@ -66,16 +66,16 @@ final class SessionStartup {
     private static final Logger log = LoggerFactory.getLogger(SessionStartup.class);
     static final Duration MIN_PAUSE = Duration.ofMillis(2);
     static final Duration MAX_PAUSE = Duration.ofMillis(250);
-    /// The pause between probes is the elapsed time divided by this number, which limits how much polling delays a
-    /// start.
+    /// The pause between readiness probes is the time already waited, divided by this number. Polling therefore
+    /// adds only a small fraction to a session's startup time.
     private static final int PAUSE_DIVISOR = 64;
 
     private static final Duration LIVENESS_CHECK_INTERVAL = Duration.ofMillis(100);
-    /// The timeout for one probe. It is long because a workload may accept a connection and then compute. An exit
-    /// of the workload is still detected during the wait.
+    /// The timeout for one readiness probe. The timeout is long, because an app may accept a connection and then
+    /// compute before it responds. If the app exits, the probe ends early.
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
-    /// A probe that times out in less than this time is inconclusive, because the app may not have had time to
-    /// respond.
+    /// If a readiness probe's timeout is shorter than this, a missing response proves nothing. The app may simply
+    /// not have had enough time.
     private static final Duration MIN_CONCLUSIVE_TIMEOUT = Duration.ofSeconds(1);
 
     /// The timeout for accessing an app's files. A sleeping disk needs ten seconds to spin up.
@@ -192,7 +192,7 @@ final class SessionStartup {
         }
     }
 
-    /// Combines the node's session extras with the environment variables that the app needs.
+    /// Combines the variables and labels from `SessionExtras` with the environment variables that the app needs.
     private Pieces buildExtras(
             Session session, App app, Plan plan, boolean runsAsOwner, Optional<UserHomes> homes, String directory) {
         Pieces given = sessionExtras.of(session, app, prefix(session, app));
@@ -209,8 +209,9 @@ final class SessionStartup {
         return new Pieces(all, given.labels(), accessToken);
     }
 
-    /// Returns whether the session's processes belong to its user alone. Warm, shared, forked and published
-    /// sessions run under separate accounts, and an attached server has its own rules.
+    /// Returns whether the session runs under its owner's personal system account. The result is false for warm,
+    /// shared and forked sessions and for published apps, which all use other accounts. It is also false for
+    /// attached apps, whose servers have their own rules.
     private static boolean runsAsOwner(Session session, App app, KindDriver driver) {
         return session.owner() instanceof UserId
                 && app.attachment().isEmpty()
@@ -244,7 +245,8 @@ final class SessionStartup {
         return isStarting(id);
     }
 
-    /// Creates the launch plan. A timeout applies, because kind drivers read the app's directory.
+    /// Creates the launch plan, with a timeout. The `KindDriver` reads the app's directory, and that file system
+    /// may hang.
     private Plan plan(KindDriver driver, Session session, App app, Site site)
             throws LaunchException, InterruptedException {
         FileTimeouts.Work<Plan> plan = () ->
@@ -263,8 +265,9 @@ final class SessionStartup {
         return ownHost ? "" : Addresses.SERVICE_PREFIX + session.app();
     }
 
-    /// Records the new owner of a warm session or seat. The user gets access only after the record is on disk,
-    /// because the session could otherwise be assigned to another user after a crash.
+    /// Records the new owner of a warm session or of a seat in a shared session. The user gets access only after
+    /// the record is on disk. Otherwise, a crash could lose the assignment, and Carrel could give the same session
+    /// to another user.
     void claim(Session session, Workload workload) throws InterruptedException {
         SessionId id = session.id();
         Optional<SessionId> shared = Seats.sharedSessionOf(workload);
@@ -307,7 +310,7 @@ final class SessionStartup {
                 .orElseThrow(() -> new IllegalStateException("no record found for session " + id));
     }
 
-    /// Probes the session until it responds as its kind requires, its process ends, or the deadline passes.
+    /// Probes the session until the readiness check succeeds, the process ends, or the deadline passes.
     void probe(Session session, Workload workload) throws InterruptedException {
         SessionId id = session.id();
         SessionRecord record = runtime(id).record();
@@ -342,9 +345,11 @@ final class SessionStartup {
         }
     }
 
-    /// Waits until the next probe is due. The socket does not exist for most of a start, and checking for the file
-    /// is much cheaper than probing. The wait ends after `LIVENESS_CHECK_INTERVAL` in any case, because the process
-    /// may have exited.
+    /// Waits until the next readiness probe is due.
+    ///
+    /// An app creates its Unix socket late in its startup. Until then, this method only polls for the socket file,
+    /// which is much cheaper than probing. It stops polling after `LIVENESS_CHECK_INTERVAL`, so that the caller can
+    /// check whether the process has exited.
     private static void awaitNextProbe(Endpoint endpoint, long startNanos) throws InterruptedException {
         long latest = System.nanoTime() + LIVENESS_CHECK_INTERVAL.toNanos();
         do Thread.sleep(pause(Duration.ofNanos(System.nanoTime() - startNanos)));
@@ -353,8 +358,8 @@ final class SessionStartup {
                 && System.nanoTime() - latest < 0);
     }
 
-    /// Returns the pause between two probes. The pause grows with the elapsed time, so a fast start is detected
-    /// promptly and probing does not burden a slow start.
+    /// Returns the pause between two readiness probes. The pause grows with the time already waited. Short early
+    /// pauses detect a fast app promptly, and longer later pauses put less load on a slow app.
     static Duration pause(Duration waited) {
         Duration part = waited.dividedBy(PAUSE_DIVISOR);
         if (part.compareTo(MIN_PAUSE) < 0) return MIN_PAUSE;
@@ -491,9 +496,11 @@ final class SessionStartup {
                 session.release());
     }
 
-    /// Returns the account that the session runs as. Unless the app has a storage account, visitors' sessions, warm
-    /// sessions and shared sessions get a single-use account, so that their leftover files never reach another
-    /// user. The same applies to published apps, because a publisher's code must never run as the app's user.
+    /// Returns the account that the session runs as. If the app has a storage account, all its sessions use that
+    /// account. Otherwise, a session runs as `owner`, except in two cases that get a single-use account:
+    ///
+    /// - Visitors' sessions, warm sessions and shared sessions. Their leftover files must never reach another user.
+    /// - Sessions of published apps. A publisher's code must never run as the user who opens the app.
     private static Owner account(App app, Owner owner, SessionId id) {
         boolean isSingleUse = app.launching().published().isPresent()
                 || owner instanceof Visitor

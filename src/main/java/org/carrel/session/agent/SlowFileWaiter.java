@@ -12,8 +12,9 @@ import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.LaunchException;
 
-/// Waits for a file operation that a session start needs. A disk may have to spin up or a file server may hang, so a
-/// slow operation is reported to let other sessions start in the meantime.
+/// Waits for a file operation that a starting session needs. The operation can be slow, because a disk may have to spin
+/// up or a file server may hang. In that case, this class notifies the agent, which lets other sessions start in the
+/// meantime.
 record SlowFileWaiter(ExecutorService threads, AgentContext.EventSink events) {
     /// The time after which an operation is reported as slow. Most operations take less than a millisecond.
     private static final Duration SLOW_THRESHOLD = Duration.ofMillis(300);

@@ -45,7 +45,8 @@ final class SourceFetcher {
     static final Duration TIMEOUT = Duration.ofHours(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final ResourceLimits LIMITS = new ResourceLimits(1000, 0, 2L << 30);
-    /// The suffix that is appended to a directory's name to form the name of its completion marker file.
+    /// Names the file that marks a download as complete. For the directory `abc`, the marker file is
+    /// `abc.complete`.
     private static final String MARKER_SUFFIX = ".complete";
 
     private static final int TAIL_BYTES = 4000;
@@ -70,8 +71,8 @@ final class SourceFetcher {
         return new SourceFetcher(launcher, BackgroundWorkloads.open(launcher, stateDirectory));
     }
 
-    /// Returns the directory name for a source's files, which is a digest of the address, the revision and the
-    /// prepare command.
+    /// Returns the name of the directory for a source's files. The name is a digest of the source's address,
+    /// revision and prepare command.
     static String digest(Source source) {
         List<String> all = new ArrayList<>(List.of(source.address(), source.revision()));
         all.addAll(source.prepare());

@@ -3,8 +3,8 @@ package org.carrel.session.agent;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/// A clock that starts at the wall-clock time and then advances with the monotonic clock. Changing the system clock
-/// therefore cannot expire reservations or make sessions idle.
+/// A clock that reads the system time once and then advances with `System.nanoTime`. It ignores later changes to the
+/// system time, which could otherwise trigger reservation timeouts or idle timeouts.
 public final class SteadyClock implements InstantSource {
     private final Instant start;
     private final long startNanos;

@@ -45,9 +45,11 @@ import org.carrel.session.kind.KindDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains this node's share of warm sessions, which are started in advance and have no user until one claims them
-/// (docs/adr/0032). Each session's key contains the fingerprint of the loaded app, so no other state has to survive a
-/// restart.
+/// Maintains this node's share of the cluster's warm sessions. A warm session is started in advance and assigned to a
+/// user later (docs/adr/0032).
+///
+/// Each warm session's key contains the `AppFingerprint`. After Carrel restarts, the keys show which warm sessions are
+/// up to date, so this class stores nothing on disk.
 final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
     /// The interval between scans of the apps' files, and therefore the longest delay before a change is noticed.
@@ -55,10 +57,10 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
 
     /// The interval between checks while no app on this node uses warm sessions.
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
-    /// The delay before retrying after the node was full.
+    /// The retry delay after a warm session could not start because the node was full.
     private static final Duration NODE_FULL_DELAY = Duration.ofSeconds(5);
 
-    /// The number of consecutive file changes after which an alert is raised.
+    /// An alert is raised when changes to an app's files have postponed its warm sessions this many times in a row.
     private static final int CHANGES_BEFORE_ALERT = 3;
 
     private static final End NOT_NEEDED = new End.Stopped("this node: nobody had claimed it, and it was to go");
@@ -72,12 +74,12 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
         void retire(SessionId id, End reason) throws InterruptedException;
     }
 
-    /// An app for which warm sessions are maintained.
+    /// An app that has warm sessions.
     /// @param fingerprint the fingerprint of the app version that a new session would load
     /// @param parentFingerprint the fingerprint that the parent process must have, or empty if sessions are not
     ///     forked
-    /// @param unchanged whether the previous scan found the same fingerprint; this check avoids loading partly
-    ///     copied files
+    /// @param unchanged whether the previous scan of the app's files found the same fingerprint. If not, the files
+    ///     may be only partly copied and must not be loaded yet
     private record WarmApp(
             App app,
             WarmSessionRules warm,
@@ -88,9 +90,10 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     /// @param unavailable the apps that temporarily cannot be started, whose existing warm sessions are kept
     private record AppScan(Map<AppId, WarmApp> apps, Set<AppId> unavailable) {}
 
+    /// The retry state of an app whose warm sessions could not start.
     /// @param failures the number of consecutive failures
     /// @param notBefore the earliest time of the next attempt, as a `System.nanoTime` value
-    /// @param reason the message for the alert, or empty if no alert is needed, as when the node is merely full
+    /// @param reason the alert message. It is empty if no alert is needed, for example if the node is merely full
     private record Backoff(int failures, long notBefore, String reason) {}
 
     private final AgentContext agentContext;
@@ -213,8 +216,8 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
         return new AppScan(all, unavailable);
     }
 
-    /// Returns the app's fingerprint, or a placeholder if no launch plan can be created. The first start then
-    /// reports the error.
+    /// Returns the app's fingerprint. If the app's launch plan cannot be created, returns a placeholder. The error
+    /// is then reported when the first session tries to start.
     private String fingerprint(App app, KindDriver driver, List<String> files) {
         try {
             Optional<String> imageVersion =
@@ -259,16 +262,17 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
                 && session.since().isAfter(agentContext.now().minus(RestartBackoff.RESET_AFTER));
     }
 
-    /// Backs off because the app's files keep changing. Without this, an app that writes to its own directory would
-    /// restart endlessly or never start.
+    /// Delays the app's next warm session, because the app's files keep changing. Each change makes the existing
+    /// warm sessions outdated. Without the delay, the warm sessions of an app that writes to its own directory
+    /// would restart endlessly or never start.
     private void backOffAfterChange(AppId app) {
         int failures = failures(app) + 1;
         String reason = failures < CHANGES_BEFORE_ALERT ? "" : "the files in the app's directory keep changing";
         scheduleRetry(app, RestartBackoff.delay(failures), failures, reason);
     }
 
-    /// Returns whether a warm session can start without queuing. This ensures that warm sessions delay a user by at
-    /// most the duration of one start.
+    /// Returns whether a warm session can start without entering the queue. Warm sessions must not queue up ahead
+    /// of users. A user then waits at most for the startup time of one warm session.
     private boolean mayStart() {
         int starting = 0;
         for (Session session : views.current().sessions().values()) {
@@ -317,8 +321,9 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
         recentStarts.keySet().removeAll(finished);
     }
 
-    /// Returns whether the session is ready and has either been claimed or run for long enough. Some apps crash
-    /// just after they become ready.
+    /// Returns whether a warm session counts as successfully started. Being ready is not enough, because some apps
+    /// crash just afterwards. The session must also have been assigned to a user, or have run for
+    /// `RestartBackoff.RESET_AFTER`.
     private boolean isStable(Session session) {
         return session.state() instanceof Ready
                 && (!session.owner().is(Role.WARM)
@@ -331,7 +336,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
 
     private void recordFailure(AppId app, String reason) {
         int failures = failures(app) + 1;
-        log.warn("could not start warm session app={} failures={} because=\"{}\"", app, failures, reason);
+        log.warn("could not start warm session app={} failures={} reason=\"{}\"", app, failures, reason);
         scheduleRetry(app, RestartBackoff.delay(failures), failures, reason);
     }
 

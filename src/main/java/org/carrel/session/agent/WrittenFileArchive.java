@@ -13,10 +13,10 @@ import java.util.zip.ZipOutputStream;
 import org.carrel.session.WrittenFiles;
 import org.carrel.web.api.WrittenFilesInfo;
 
-/// Converts the output of `collect.pl` to a ZIP archive. The session chose the file names, so they are sanitized to be
-/// safe to unpack.
-/// @param listed the files to show in the report; files that were not kept come first, because the archive does not
-///     show them
+/// Builds a ZIP archive of the files that a session wrote, from the output of the script `collect.pl`. The session
+/// controls the file names, so this class sanitizes them to make unpacking safe.
+/// @param listed the files to show in the report. Files that are missing from the archive come first, because only the
+///     report can show them
 record WrittenFileArchive(List<WrittenFilesInfo.WrittenFile> listed, int count, int kept) {
     private static final int MAX_LISTED = 50;
     private static final int MAX_PATH_CHARACTERS = 400;

@@ -38,8 +38,8 @@ import org.carrel.web.api.WrittenFilesInfo.Report;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the files that ended sessions wrote to their working copies. Each session has a report,
-/// `APP.TIME.SESSION.json`, and an archive with the same name and the extension `zip`.
+/// Keeps the files that ended sessions wrote to their working copies of the app directory. Each session has a report,
+/// `APP.TIME.SESSION.json`, and an archive, `APP.TIME.SESSION.zip`.
 public record WrittenFileStore(Path directory, long maxBytes) implements WrittenFiles {
     private static final Logger log = LoggerFactory.getLogger(WrittenFileStore.class);
     private static final long DEFAULT_MAX_BYTES = 2L << 30;
@@ -112,8 +112,10 @@ public record WrittenFileStore(Path directory, long maxBytes) implements Written
                 archive.kept());
     }
 
-    /// Deletes the oldest archives of the app that uses the most space, so that one app's caches do not displace
-    /// another app's survey responses. The reports stay.
+    /// Deletes archives until their total size fits `maxBytes`, but keeps their reports.
+    ///
+    /// Each step deletes the oldest archive of the app that uses the most space. An app that writes large caches
+    /// therefore cannot displace another app's data, such as survey responses.
     private void makeRoom() throws IOException {
         Map<String, Deque<Path>> archives = new HashMap<>();
         Map<String, Long> bytes = new HashMap<>();

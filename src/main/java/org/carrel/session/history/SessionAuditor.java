@@ -16,8 +16,9 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.user.Owner;
 
-/// Writes the start and end of each session to the audit log. It watches the view, so every end is recorded regardless
-/// of its cause. The start of an adopted session is not recorded again.
+/// Writes the start and end of each session to the audit log. This class watches the sessions' states in the `View`, so
+/// it sees every end, whatever the cause. When Carrel restarts, sessions that are already running get no second start
+/// entry.
 public final class SessionAuditor implements AutoCloseable {
     private static final String CULLER = "culler";
 
@@ -27,8 +28,10 @@ public final class SessionAuditor implements AutoCloseable {
     private final Map<SessionId, AuditState> states = new HashMap<>();
     private final ViewFollower views;
 
-    /// @param owner the last known owner; claiming a warm session changes the owner, which is recorded as a start
-    /// @param ended whether the end has been recorded
+    /// What the audit log has recorded about one session.
+    /// @param owner the last known owner. The owner changes when a warm session is assigned to a user, and the log
+    ///     records that change as a session start
+    /// @param ended whether the session's end has been recorded
     private record AuditState(Owner owner, boolean ended) {}
 
     public SessionAuditor(Views views, Audit audit, InstantSource time) {

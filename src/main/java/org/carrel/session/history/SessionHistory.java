@@ -104,7 +104,7 @@ public final class SessionHistory implements AutoCloseable {
         return (Json.text(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Loads the file on first use, so that it does not delay startup.
+    /// Loads the history file on first use. Loading it in the constructor would delay Carrel's startup.
     private void read() {
         purgeExpired();
         if (isRead) return;
@@ -124,8 +124,8 @@ public final class SessionHistory implements AutoCloseable {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }
 
-    /// Loads one line. A crash may leave a partial line, and during a hot restart both processes may write the same
-    /// line.
+    /// Loads one line of the history file, and ignores it if it is invalid or a duplicate. A crash may leave a
+    /// partial line. During a hot restart, the old and the new process may both write the same line.
     private void read(String line) {
         try {
             Session session = Json.readResponse(line.getBytes(StandardCharsets.UTF_8), Line.class)

@@ -13,9 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the programs and R packages that app kinds need on this machine. Querying R takes half a second, so results
-/// are cached. A package that was found is cached permanently. A missing package is cached for 30 seconds, so that its
-/// installation is noticed without a restart.
+/// Finds the programs and R packages that app kinds need on this machine.
+///
+/// Querying R takes half a second, so this class caches the results. A positive result never expires. A negative result
+/// expires after 30 seconds, so that a running Carrel notices newly installed packages.
 final class InstalledPrograms {
     private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(30);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -103,14 +104,16 @@ final class InstalledPrograms {
         return has("R") ? packages(NEEDS_RSERVE).rserve() : Optional.empty();
     }
 
-    /// Returns the library that contains shiny, unless it is a system library. Sessions need this path, because
-    /// they have a different home directory and R would not find the library by itself.
+    /// Returns the R library directory that contains shiny, or empty if that is a system library. Sessions do not
+    /// share Carrel's home directory, so R in a session cannot find a personal library without this path.
     Optional<String> rLibrary() {
         if (!has("R")) return Optional.empty();
         return packages(NEEDS_SHINY).library().filter(library -> !library.startsWith("/usr/"));
     }
 
-    /// @param hasRequired tests whether the cached result contains the required package and therefore never expires
+    /// Returns the installed R packages, from the cache if possible.
+    /// @param hasRequired tests whether the cached result contains the package that the caller needs. If it does,
+    ///     the result is used regardless of its age
     private synchronized Packages packages(Predicate<Packages> hasRequired) {
         Packages known = packages;
         boolean fresh = System.nanoTime() - queriedAt < NEGATIVE_CACHE_TTL.toNanos();

@@ -23,18 +23,21 @@ import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.Launcher.Signal;
 
-/// Runs JupyterLab, Notebook 7 or the classic notebook with the installed kernels. The following behavior was observed
-/// with notebook 6.4.12, and with jupyterlab 4.6.4 and notebook 7.6.3 on jupyter-server 2.21.1:
+/// Runs JupyterLab, Notebook 7 or the classic notebook with the installed kernels.
+///
+/// The driver relies on the following behavior:
 ///
 /// - `base_url` must be the external path prefix, or requests fail with 404.
-/// - `GET <base>api` responds without a token once the server is up.
-/// - Other users could read kernels' code and output through loopback ports, so the kernels (`transport=ipc`) and the
-///   server use Unix sockets.
-/// - A killed server leaves its kernels running, so it is first asked to shut down.
+/// - Once the server is up, `GET <base>api` responds without a token.
+/// - Other users could read kernels' code and output through loopback ports. The kernels (`transport=ipc`) and the
+///   server therefore use Unix sockets.
+/// - A killed server leaves its kernels running. Carrel therefore first asks the server to shut down.
 ///
-/// The token is stored in a file that only the session's user can read, and the gateway adds it to each request.
-/// Notebook 7 also writes the token into its pages. That is harmless, because only the gateway can reach the server's
-/// socket.
+/// This was observed with notebook 6.4.12, and with jupyterlab 4.6.4 and notebook 7.6.3 on jupyter-server 2.21.1.
+///
+/// Jupyter's authentication token is in a file that only the session's user can read. The gateway adds the token to
+/// each request. Notebook 7 also writes the token into its pages. That is harmless, because only the gateway can reach
+/// the server's socket.
 public final class JupyterDriver implements KindDriver {
     public static final KindId ID = new KindId("jupyter");
 
@@ -106,8 +109,8 @@ public final class JupyterDriver implements KindDriver {
                 new Probe.Get(site.prefix() + "/api", 200, 200));
     }
 
-    /// Returns the command to run. An app's own command can name a program in the default directories, or any
-    /// program by its path.
+    /// Returns the command that starts Jupyter. The app's `command` setting may give a program's path or only its
+    /// name. A name is looked up in the default directories.
     private List<String> command(App app) {
         List<String> argv = new ArrayList<>(app.command().isEmpty() ? List.of(NOTEBOOK) : app.command());
         if (argv.getFirst().contains("/")) return argv;
@@ -132,9 +135,13 @@ public final class JupyterDriver implements KindDriver {
         return installedPrograms.find(program).or(() -> extraPrograms.find(program));
     }
 
-    /// Returns the Jupyter configuration. The classic notebook, on which JupyterLab 2 also runs, has almost the
-    /// same settings as jupyter-server under different class names. An unsupported setting is harmless, except for
-    /// the socket, without which the server would be unreachable.
+    /// Returns the content of Jupyter's configuration file.
+    ///
+    /// The file serves both jupyter-server and the classic notebook server, which JupyterLab 2 also uses. The two
+    /// servers have almost the same settings, under different class names.
+    ///
+    /// Unsupported settings are harmless, with one exception: a server without the socket setting would be
+    /// unreachable, so the file makes that server exit.
     private static String configuration(App app, Site site, String socket) {
         String directory = "root_directory(%s, %s)"
                 .formatted(
@@ -178,8 +185,9 @@ public final class JupyterDriver implements KindDriver {
                 + framing(app);
     }
 
-    /// Returns the setting that lets the app's allowed sites embed it. By default, only Jupyter's own pages can.
-    /// Source: jupyter-server's manual, "Embedding the notebook in another website".
+    /// Returns the Jupyter setting that lets other websites embed the app in a frame. The app's settings list the
+    /// allowed sites. By default, Jupyter allows only its own pages. Source: jupyter-server's manual, "Embedding
+    /// the notebook in another website".
     private static String framing(App app) {
         Embedding embedding = app.audience().embedding();
         if (!embedding.isAllowed()) return "";

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /// directories. This avoids running Python, which would take a second.
 final class JupyterPackages {
     private static final Version LAB_ON_JUPYTER_SERVER = new Version(3, 0);
-    /// The first jupyter-server version that supports Unix sockets, according to its changelog. JupyterLab 3.0 is
-    /// older than this version.
+    /// The first jupyter-server version that supports Unix sockets, according to its changelog. JupyterLab 3.0 was
+    /// released earlier, so checking JupyterLab's version alone is not enough.
     private static final Version SERVER_WITH_SOCKETS = new Version(1, 9);
     private static final Pattern INTERPRETER = Pattern.compile("#! ?(/\\S+)/bin/python\\S*");
     private static final int MAX_LINE_BYTES = 256;
@@ -67,7 +67,8 @@ final class JupyterPackages {
         return prefixes;
     }
 
-    /// Returns the newest installed version, because an older Python may have left its packages behind.
+    /// Returns the newest version of the Python package under the prefix. There can be several versions, because an
+    /// older Python may have left its packages behind.
     private static Optional<Version> installed(String name, Path prefix) {
         Pattern named = Pattern.compile(Pattern.quote(name) + "-(\\d{1,6})\\.(\\d{1,6})\\D.*");
         return entries(prefix.resolve("lib"), "python3*").stream()

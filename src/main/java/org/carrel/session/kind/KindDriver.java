@@ -26,23 +26,24 @@ import org.carrel.launch.Launcher.Signal;
 /// Defines how apps of one kind are started, checked, proxied and stopped. Each kind has one implementation, which must
 /// pass the contract test `KindContract`.
 public interface KindDriver {
-    /// The user agent of Carrel's own requests. It also names a browser, because RStudio Server redirects all other
-    /// clients (`BrowserUtils.cpp`).
+    /// The `User-Agent` of Carrel's own requests. The value mentions Firefox, because RStudio Server redirects
+    /// clients that it does not recognize as browsers (`BrowserUtils.cpp`).
     String USER_AGENT = "Mozilla/5.0 (compatible; carrel; like Firefox)";
 
-    /// The header that has the value `view` or `work` on the requests of a session's participants. The owner's
-    /// requests do not have it.
+    /// The request header that tells the app the role of a user who has joined another user's session. The value is
+    /// `view` or `work`. Requests from the session's owner do not have this header.
     String ROLE_HEADER = "X-Carrel-Role";
 
     KindId id();
 
-    /// Returns the kind's properties that matter to settings and placement. That code checks traits, and never a
-    /// kind's name.
+    /// Returns the properties of this app kind that affect settings and session placement. Code in those two areas
+    /// must check these traits, and never the kind's name.
     default Set<KindTrait> traits() {
         return Set.of();
     }
 
-    /// Whether this app's sessions need a home: their user's, or the app's storage.
+    /// Returns whether the app's sessions need a home directory. That directory is either the user's home or the
+    /// app's storage.
     default boolean keepsFiles(App app) {
         return app.storage().isPresent() || app.where().files().orElse(traits().contains(KindTrait.KEEPS_FILES));
     }
@@ -51,15 +52,15 @@ public interface KindDriver {
         return ProxyRules.PLAIN;
     }
 
-    /// Returns the bytes that a non-HTTP server sends at the start of each connection. Such a server is reachable
-    /// only through a front, because it would interpret an HTTP request as commands.
+    /// For a non-HTTP app, returns the greeting that the app sends on each new connection. Carrel exposes such an
+    /// app only through a TCP front, because the app would interpret an HTTP request as commands.
     default Optional<Probe.Greeting> greeting() {
         return Optional.empty();
     }
 
-    /// For an app that forks a process for each connection, returns the path prefix of the children's working
-    /// directories, such as `rserve/conn`. The prefix is relative to the session's `tmp` directory, and is followed
-    /// by the child's PID.
+    /// If the app forks a child process for each connection, returns the path prefix of the children's working
+    /// directories. The prefix is relative to the session's `tmp` directory. For example, with `rserve/conn`, the
+    /// child with PID 123 works in `tmp/rserve/conn123`.
     default Optional<String> childDirectories() {
         return Optional.empty();
     }
@@ -79,8 +80,8 @@ public interface KindDriver {
         return Optional.empty();
     }
 
-    /// Returns the owner whose system user runs a session, if users are isolated. By default, this is the session's
-    /// owner.
+    /// Returns the `Owner` under whose system account a session runs. The default is the session's own owner. The
+    /// result matters only if Carrel runs users under separate accounts.
     default Owner runsAs(App app, Owner owner) {
         return owner;
     }
@@ -89,7 +90,8 @@ public interface KindDriver {
     Optional<String> startProblem(App app);
 
     /// Asks the app whether it is busy.
-    /// @return false if the app cannot report this, in which case its CPU usage decides
+    /// @return true if the app reports that it is busy. If the app cannot report this, the result is false, and
+    ///     Carrel judges by CPU usage alone
     default boolean isWorking(RunningSession served) throws IOException {
         return false;
     }
@@ -108,27 +110,30 @@ public interface KindDriver {
         return Optional.empty();
     }
 
-    /// Returns a clause that tells users what is restored after an idle session is stopped, or empty if nothing is
-    /// restored.
+    /// Returns text for the message that users see after an idle timeout, such as "RStudio will restore your R
+    /// objects the next time you start it". The result is empty if the app restores nothing.
     default Optional<String> restoreNotice() {
         return Optional.empty();
     }
 
-    /// Returns a new credential for an app whose credentials expire, or empty if the plan's headers stay valid.
-    /// @throws IOException if the credential cannot be created; the message explains how to fix that
+    /// If the app's credentials expire, returns a new credential. Otherwise, returns empty, and the headers in
+    /// `Plan.inject` stay in use.
+    /// @throws IOException if the credential cannot be created; the message says what to do
     default Optional<SessionCredential> credential(RunningSession served, Instant now) throws IOException {
         return Optional.empty();
     }
 
-    /// Returns whether the running session can enforce read-only access for viewers. The session itself is asked,
-    /// because an older version of Carrel may have started it.
+    /// Returns whether the running session can enforce read-only access for viewers. The driver must ask the
+    /// session itself, because a session that an older Carrel version started may lack this ability.
     default boolean supportsViewers(RunningSession served) throws IOException {
         return false;
     }
 
-    /// Returns the reason why a responding app rejects its user and how to fix it, or empty if the user is
-    /// accepted. Called after the readiness probe has received any response.
-    /// @param inject the headers that are added to requests to the session
+    /// Checks whether the app accepts the session's user. Called after the readiness probe has received any
+    /// response.
+    /// @param inject the headers that the gateway adds to the session's requests
+    /// @return a message that says why the app rejects the user and what to do, or empty if the app accepts the
+    ///     user
     default Optional<String> refusal(RunningSession served, List<Header> inject) throws IOException {
         return Optional.empty();
     }
@@ -159,23 +164,25 @@ public interface KindDriver {
     /// The plans of an app whose sessions are forked. As with `plan`, the same arguments must produce the same
     /// plan.
     interface Forking {
-        /// Returns the plan for the parent, which loads the app and passes its probe when it can fork sessions.
-        /// If the app cannot be forked, the parent logs a line that starts with `REFUSED` and exits.
+        /// Returns the launch plan for the parent process, which loads the app. The parent passes its readiness
+        /// probe as soon as it can fork sessions. If the app cannot be forked, the parent logs a line that
+        /// starts with the `REFUSED` prefix, and then exits.
         Plan parent(App app, Site site);
 
-        /// Returns the plan for a session that is forked from the parent, or starts a new process if forking
-        /// fails.
+        /// Returns the launch plan for a session that is forked from the parent process. If forking fails, the
+        /// session starts as a new process instead.
         /// @param parent the parent's base directory
         Plan child(App app, Site site, String parent);
 
-        /// Returns the plan for a session that is not forked and logs the reason.
+        /// Returns the launch plan for a session that starts without forking. The session writes `reason` to
+        /// its log.
         Plan unforked(App app, Site site, String reason);
 
         String REFUSED = "carrel fork: ";
     }
 
-    /// @param value 32 random hex digits generated for the session, for apps that check a token; stored on disk
-    ///     with mode 0600
+    /// A session's secret, for apps that check a token. It is stored on disk with mode 0600.
+    /// @param value 32 random hex digits
     record Secret(String value) {
         @Override
         public String toString() {
@@ -186,7 +193,8 @@ public interface KindDriver {
     /// The information that a driver needs to contact a running session.
     record RunningSession(Endpoint endpoint, Secret secret, Optional<SignOn> signOn) {}
 
-    /// @param inject the secret headers that the gateway sets on every request, instead of the plan's headers
+    /// A credential that expires.
+    /// @param inject the secret headers that the gateway sets on every request, instead of those in `Plan.inject`
     /// @param validFor how long the headers may be used before they must be renewed
     record SessionCredential(List<Header> inject, Duration validFor) {
         public SessionCredential {
@@ -194,11 +202,13 @@ public interface KindDriver {
         }
     }
 
-    /// @param files the files to create in the base directory, by name; they have mode 0400 and may contain secrets
+    /// Describes how to launch one session.
+    /// @param files the files to create in the session's base directory, by name. They have mode 0400 and may
+    ///     contain secrets
     /// @param inject the headers that the gateway sets on every request to the session
     /// @param probe the check that must succeed before the session is ready
-    /// @param port the port on which the app listens in its private network, if it cannot listen on the session's
-    ///     socket
+    /// @param port for an app that cannot use the session's Unix socket, the TCP port on which the app listens in
+    ///     its private network
     record Plan(
             List<String> argv,
             Map<String, String> environment,
@@ -227,7 +237,8 @@ public interface KindDriver {
 
     /// The check that determines whether a session is ready.
     sealed interface Probe {
-        /// An HTTP GET, sent with the plan's headers, whose response status must be in the range.
+        /// Sends an HTTP GET with the headers in `Plan.inject`. The probe succeeds if the response status is
+        /// between `statusFrom` and `statusTo`, inclusive.
         record Get(String path, int statusFrom, int statusTo) implements Probe {}
 
         /// A greeting that the server must send before a connection counts as established. It is `bytes` long
@@ -249,7 +260,8 @@ public interface KindDriver {
 
         record Send(Signal signal, Duration timeout) implements StopStep {}
 
-        /// @param path the path of a POST request with an empty body and the plan's headers
+        /// Asks the app to stop with a POST request. The request has an empty body and the headers in
+        /// `Plan.inject`.
         record Post(String path, Duration timeout) implements StopStep {}
     }
 }

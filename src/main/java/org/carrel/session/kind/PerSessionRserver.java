@@ -21,12 +21,14 @@ import org.carrel.session.kind.KindDriver.RunningSession;
 import org.carrel.session.kind.KindDriver.Secret;
 import org.carrel.session.kind.KindDriver.Site;
 
-/// Runs a separate `rserver` for one session, under Carrel's own user ID.
+/// Runs a separate RStudio Server (`rserver`) for one session, under Carrel's own system account.
 ///
-/// Such a server gives R the account's home and environment (`core/system/PosixSystem.cpp`), so all sessions would
-/// share their state. A wrapper script (`rsession-path`) therefore restores the user's home and gives R its own state
-/// directory. That directory depends on the session's name, so that a suspended session can resume and concurrent
-/// sessions do not conflict.
+/// `rserver` gives R the home directory and environment of that account (`core/system/PosixSystem.cpp`). All sessions
+/// use the same account, so they would share their state. To prevent this, a wrapper script (`rsession-path`) restores
+/// the user's home directory and gives R a separate state directory.
+///
+/// The state directory is named after the session. A suspended session can therefore find its state again, and
+/// concurrent sessions do not conflict.
 final class PerSessionRserver {
     private static final String STATE = "state";
     private static final int MAX_SESSIONS = 100;
@@ -34,7 +36,8 @@ final class PerSessionRserver {
     private static final Map<List<String>, Boolean> SOCKET_SUPPORT = new ConcurrentHashMap<>();
     private static final int MAX_PROPERTY_BYTES = 40;
 
-    /// The start script. After the server exits, the script waits for R, which is still saving its state.
+    /// The shell script that runs `rserver`. After `rserver` exits, the script waits until R has saved its state
+    /// and exited.
     private static final String START_SCRIPT = """
             account=$1 state=$2 link=$3 rserver=$4
             shift 4
@@ -104,8 +107,11 @@ final class PerSessionRserver {
                 probe);
     }
 
-    /// Returns the directory for the server's sockets, which need short paths, and for the link to R's state files.
-    /// This is the directory of the session's socket, or an unguessable directory if the session uses a port.
+    /// Returns the directory that holds the sockets of `rserver` and the link to R's state files. The path must be
+    /// short, because socket paths are limited in length.
+    ///
+    /// If the session listens on a Unix socket, the result is that socket's directory. If the session listens on a
+    /// port, the result is a directory with an unguessable name.
     private static Path runtimeDirectory(Endpoint endpoint, Secret secret) {
         return switch (endpoint) {
             case Endpoint.Unix(var socket) -> Path.of(socket).resolveSibling("").normalize();
@@ -116,15 +122,15 @@ final class PerSessionRserver {
         };
     }
 
-    /// Returns whether the server can listen on a Unix socket, which is supported since version 2024.12. Older
-    /// versions fail to start with that option.
+    /// Returns whether this RStudio Server can listen on a Unix socket. Versions before 2024.12 cannot, and they
+    /// fail to start if given `--www-socket`.
     /// @param rserver the program and its initial arguments
     static boolean supportsUnixSockets(List<String> rserver) {
         return SOCKET_SUPPORT.computeIfAbsent(rserver, PerSessionRserver::detectSocketSupport);
     }
 
-    /// Checks the server's help text. Returns true if the check is inconclusive, because any real problem appears
-    /// when the server starts.
+    /// Looks for `--www-socket` in the output of `rserver --help`. If the output is inconclusive, returns true; any
+    /// real problem then appears when the server starts.
     private static boolean detectSocketSupport(List<String> rserver) {
         List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", "10"));
         command.addAll(rserver);
@@ -145,12 +151,13 @@ final class PerSessionRserver {
         }
     }
 
-    /// Returns the system account under which all these sessions run.
+    /// Returns Carrel's own system account, under which every per-session `rserver` runs.
     static String account() {
         return System.getProperty("user.name", "");
     }
 
-    /// Returns whether R's state files report that it is executing code, which includes code that is only waiting.
+    /// Returns whether R is executing code, according to RStudio's state files. Code that is only waiting also
+    /// counts as executing.
     static boolean isWorking(RunningSession served) throws IOException {
         return notes(served).stream().anyMatch(RSessionProperties::isExecuting);
     }

@@ -15,19 +15,22 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Caches the cookie keys with which Carrel signs users in to attached RStudio Servers. The key files belong to root,
-/// so they are read before Carrel drops root privileges. A key that was missing then is retried later, but may no
-/// longer be readable.
+/// Caches the cookie keys with which Carrel signs users in to attached RStudio Servers.
+///
+/// The key files belong to root, so Carrel reads them at startup, before it drops root privileges. If a file is missing
+/// at startup, Carrel tries again later, but may then lack the permission to read it.
 public final class RStudioCookieKeys {
     private static final Logger log = LoggerFactory.getLogger(RStudioCookieKeys.class);
     private static final int MAX_KEY_BYTES = 4096;
 
-    /// The two key files that an `rserver` running as root tries in order, unless its settings name another file
-    /// (`SecureKeyFile.cpp`). If neither exists, it creates the second.
+    /// The default key file of an `rserver` that runs as root (`SecureKeyFile.cpp`). If this file is missing,
+    /// `rserver` uses `FALLBACK_KEY_FILE`, and creates it if necessary. A key file in the `rserver` settings
+    /// overrides both.
     static final String PRIMARY_KEY_FILE = "/etc/rstudio/secure-cookie-key";
 
     static final String FALLBACK_KEY_FILE = "/var/lib/rstudio-server/secure-cookie-key";
-    /// The permission bits that a key file must not have. Apart from its owner, only its group may read it.
+    /// The permission bits that a key file must not have. The group may have only read access, and other users may
+    /// have no access.
     private static final int FORBIDDEN_MODE_BITS = 037;
 
     private final Map<String, byte[]> keys = new ConcurrentHashMap<>();
@@ -70,7 +73,7 @@ public final class RStudioCookieKeys {
         return fresh;
     }
 
-    /// Returns whether the settings of `rserver` name a key file, in which case it ignores the default files.
+    /// Returns whether `rserver.conf` names a key file. If so, `rserver` ignores the default key files.
     private boolean isKeyFileConfigured() throws IOException {
         Path settings = primaryKeyFile.resolveSibling("rserver.conf");
         if (!Files.isReadable(settings)) return false;

@@ -27,19 +27,22 @@ import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 
-/// Runs the open-source RStudio Server in one of two modes. An *attached* app uses the node's own `rserver`, which
-/// already runs as root and gives each account a session. A *launched* app starts a separate `rserver` for each
-/// session, as Carrel's user.
+/// Runs the open-source RStudio Server in one of two modes:
 ///
-/// In both modes, users do not sign in again. The gateway adds RStudio's signed cookie (`SecureCookie`) to each
-/// request, and the browser never receives it. The gateway also adds the CSRF cookie from the first request on, because
-/// only RStudio's sign-in page would create it, and it must not change while a page is open.
+/// - An *attached* app uses the node's own `rserver`, which already runs as root and gives each account a session.
+/// - A *launched* app starts a separate `rserver` for each session, as Carrel's system user.
+///
+/// In both modes, users skip RStudio's sign-in page. The gateway adds RStudio's signed cookie (`SecureCookie`) to each
+/// request, and the browser never receives that cookie.
+///
+/// The gateway also adds the CSRF cookie, which the sign-in page would normally create. The CSRF cookie must not change
+/// while a page is open, so the gateway sends it from the first request on.
 ///
 /// The driver relies on this behavior of RStudio 2025.07 (`server/ServerMain.cpp`, `core/http/Request.cpp`,
 /// `session/SessionMain.cpp`):
 ///
-/// - Pages long-poll `/events/get_events` for 50 seconds at a time, and mark timer-driven requests with
-///   `X-RStudio-Refresh-Auth-Creds: 0`.
+/// - Pages long-poll `/events/get_events` for 50 seconds at a time.
+/// - Pages mark timer-driven requests with `X-RStudio-Refresh-Auth-Creds: 0`.
 /// - `rsession` suspends on USR1 if it can, and always on USR2 and TERM.
 /// - `rserver` exits on TERM and forwards the signal.
 public final class RStudioDriver implements KindDriver {
@@ -187,8 +190,8 @@ public final class RStudioDriver implements KindDriver {
         }
     }
 
-    /// Tests signing in with the accounts that the settings name. If they name none, any account is sufficient to
-    /// verify the key.
+    /// Tests signing in to an attached RStudio Server with the accounts in the app's settings. If the settings name
+    /// no accounts, tests only the cookie key, for which any account name works.
     @Override
     public Optional<String> trial(App app) {
         if (app.attachment().isEmpty()) return Optional.empty();
@@ -244,7 +247,8 @@ public final class RStudioDriver implements KindDriver {
         return Files.isExecutable(DEFAULT_PROGRAM) ? Optional.of(DEFAULT_PROGRAM) : installedPrograms.find(PROGRAM);
     }
 
-    /// Always returns false for an attached session, whose launcher detects activity instead.
+    /// Returns whether R is executing code. For a session of an attached RStudio Server, the result is always
+    /// false, because the launcher detects such a session's activity.
     @Override
     public boolean isWorking(RunningSession served) throws IOException {
         return !isAttached(served) && PerSessionRserver.isWorking(served);
@@ -259,8 +263,8 @@ public final class RStudioDriver implements KindDriver {
         return served.signOn().flatMap(SignOn::key).isPresent();
     }
 
-    /// Suspends the session instead of killing it, provided that it reacts to the signals. R's memory is then saved
-    /// to disk and restored at the next sign-in.
+    /// Returns the signals that make RStudio suspend the session. RStudio saves R's memory to disk, and restores it
+    /// at the user's next sign-in. A session that does not react to the signals is killed.
     @Override
     public List<StopStep> stopSteps(RunningSession served) {
         if (!isAttached(served)) return List.of(new StopStep.Send(Signal.TERM, Duration.ofSeconds(25)));

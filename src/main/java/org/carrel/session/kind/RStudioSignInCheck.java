@@ -11,14 +11,19 @@ import org.carrel.base.http.Header;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.AttachedServer;
 
-/// Checks whether an `rserver` accepts the credentials that Carrel will send, without starting R.
+/// Checks whether an `rserver` accepts the credentials that Carrel will send, without starting R. The check makes two
+/// requests:
 ///
-/// The start page verifies only the key, because it opens for any correctly signed name. A request for events also
-/// verifies the account and never starts R (`ServerSessionProxy.cpp`, `proxyEventsRequest`). The server redirects
-/// unknown browsers (`ServerBrowser.cpp`) and unknown users (`ServerAuthCommon.cpp`) without an error message.
+/// 1. A request for the start page verifies only the cookie key. That page opens for any correctly signed account name.
+/// 2. A request to `/events/get_events` also verifies the account. This request never starts R
+/// (`ServerSessionProxy.cpp`, `proxyEventsRequest`).
+///
+/// The server redirects unknown browsers (`ServerBrowser.cpp`) and unknown users (`ServerAuthCommon.cpp`) without an
+/// error message.
 final class RStudioSignInCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /// The timeout can be short, because the server rejects an account by itself, without waiting for R.
+    /// How long to wait for `rserver` to reject an account. A rejection arrives quickly, because it does not
+    /// involve R.
     private static final Duration REJECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private static final String TOKEN = "rs-csrf-token=";
@@ -53,7 +58,7 @@ final class RStudioSignInCheck {
         }
     }
 
-    /// Checks only the key, and returns the reason if the server rejects it.
+    /// Checks the cookie key but not the account. If `rserver` rejects the key, returns the reason.
     static Optional<String> refusalOfKey(Endpoint server, List<Header> inject) throws IOException {
         SocketHttp.Reply page = send(server, "GET", "/", headers(inject), "", TIMEOUT);
         return page.status() == 302 ? Optional.of(explainRedirect(page.location())) : Optional.empty();
@@ -64,8 +69,8 @@ final class RStudioSignInCheck {
         send(server, "GET", "/", headers(List.of()), "", TIMEOUT);
     }
 
-    /// Thrown when the relay is reachable but the server behind it does not respond. The message is a complete
-    /// sentence.
+    /// Thrown when Carrel's relay to an attached RStudio Server is reachable, but RStudio Server itself does not
+    /// respond. The message is a complete sentence.
     static final class NotRespondingException extends IOException {
         NotRespondingException(String message) {
             super(message);

@@ -19,13 +19,14 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.launch.Launcher.Signal;
 
-/// Runs Rserve, an R process that forks a child for each connection and uses the QAP protocol instead of HTTP. It
-/// listens only on a Unix socket, and a front provides network access. The driver relies on this behavior of Rserve
-/// 1.8-11:
+/// Runs Rserve, an R process that forks a child for each connection. Rserve speaks the QAP protocol instead of HTTP. It
+/// listens only on a Unix socket, and clients reach it through a TCP front.
+///
+/// The driver relies on this behavior of Rserve 1.8-11:
 ///
 /// - The server sends a 32-byte greeting, and listens with a backlog of 16.
-/// - TERM stops the parent immediately but not its children, so all processes of the session are signaled.
-/// - Each child has its own working directory under `workdir`, which is often left behind.
+/// - TERM stops the parent immediately but not its children. Carrel therefore signals all processes of the session.
+/// - Each child has its own working directory under `workdir`, and often leaves that directory behind.
 public final class RserveDriver implements KindDriver {
     public static final KindId ID = new KindId("rserve");
 
@@ -40,15 +41,15 @@ public final class RserveDriver implements KindDriver {
     private static final String SHARED_TEMPDIR = "shared-tempdir.R";
     private static final Map<String, String> SCRIPTS =
             BundledFiles.read("/session/kind/rserve/", List.of(SHARED_TEMPDIR));
-    /// The maximum size of a client message, in KiB. This is Rserve's default, and is set explicitly because the
-    /// front has the same limit.
+    /// The maximum size of a client message, in KiB. The value equals Rserve's default. Carrel sets it explicitly,
+    /// because it must match the TCP front's limit.
     private static final int MAX_MESSAGE_KIB = 262_144;
 
-    /// The system-wide configuration, which Rserve always reads first. Its settings apply unless the session's file
-    /// overrides them.
+    /// The system-wide configuration file, which Rserve always reads first. The configuration file that Carrel
+    /// writes for a session overrides individual settings.
     private static final Path SYSTEM_CONFIGURATION = Path.of("/etc/Rserv.conf");
-    /// Matches the settings that open a port, which a later setting cannot undo. Anyone who reaches such a port can
-    /// run any command.
+    /// Matches the lines in `/etc/Rserv.conf` that open a network port. A session's own configuration cannot undo
+    /// these settings. Anyone who reaches such a port can run any command.
     private static final Pattern PORT = Pattern.compile(
             "\\s*((https?|tls|qap\\.tls|http\\.tls)\\.port)[\\s=:]+(?!0+\\s*$)[0-9].*", Pattern.CASE_INSENSITIVE);
 
@@ -107,8 +108,9 @@ public final class RserveDriver implements KindDriver {
                 GREETING);
     }
 
-    /// Returns the session's configuration, which overrides the system-wide file. It explicitly disables the
-    /// settings that open ports or change the user. A `uid` of 0 means no change.
+    /// Returns the session's Rserve configuration, which overrides `/etc/Rserv.conf`. The configuration explicitly
+    /// disables the settings that open ports or switch the system user. For Rserve, `uid 0` means "keep the current
+    /// user".
     private static String configuration(App app, Site site) {
         String before = app.directory()
                 .map(directory -> Path.of(directory, STARTUP_SCRIPT))

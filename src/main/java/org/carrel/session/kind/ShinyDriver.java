@@ -21,18 +21,23 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Launcher.Signal;
 
-/// Runs an R Shiny app or an interactive R Markdown document, with one R process per session that listens on a Unix
-/// socket. The driver relies on this behavior of httpuv 1.6.9 and shiny 1.7.4:
+/// Runs an R Shiny app or an interactive R Markdown document. Each session has one R process, which listens on a Unix
+/// socket.
+///
+/// The driver relies on this behavior of httpuv 1.6.9 and shiny 1.7.4:
 ///
 /// - The app must be served at `/`.
-/// - Connections are accepted only after `app.R` has run, so status 200 on `/` means that the app is ready.
+/// - The app accepts connections only after `app.R` has run, so status 200 on `/` means that the app is ready.
 /// - TERM leaves R's temporary directory behind, whereas INT removes it.
 /// - The app never removes its socket.
 public final class ShinyDriver implements KindDriver {
     public static final KindId ID = new KindId("shiny");
 
-    /// The R code that starts the app. Values are passed in environment variables, so nothing must be quoted for R.
-    /// The umask 007 restricts the socket to its user and to its directory's group, which is the gateway's group.
+    /// The R code that starts the app. The code reads its arguments from environment variables, so they need no
+    /// quoting for R.
+    ///
+    /// With the umask 007, only the session's user and the gateway's group can use the socket. The socket gets that
+    /// group from its directory.
     private static final String RUN = """
             shiny::runApp(Sys.getenv("CARREL_APP"), port = structure(Sys.getenv("CARREL_SOCKET"), \
             mask = strtoi(Sys.getenv("CARREL_UMASK"), 8L)), launch.browser = FALSE)""";
@@ -122,8 +127,9 @@ public final class ShinyDriver implements KindDriver {
                 .isPresent();
     }
 
-    /// Forked sessions share their parent's user ID. The start mode `auto` therefore never forks if users are
-    /// isolated.
+    /// Returns the plans for forking, or empty if the app's sessions are not forked. Forked sessions all run under
+    /// the parent process's user ID, so they are not isolated from each other. If this node isolates users, `start:
+    /// auto` therefore never forks.
     @Override
     public Optional<Forking> forking(App app) {
         if (app.runsInContainer()) return Optional.empty();

@@ -6,9 +6,13 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.domain.app.App;
 
-/// Forks Shiny sessions from an R process that has already loaded the app (docs/adr/0030). Two small Perl programs wrap
-/// R. `parent.pl` responds on the parent's socket. `child.pl` represents the forked child within its session, and has
-/// the session's shim and log. See those files for details.
+/// Forks Shiny sessions from a parent R process that has already loaded the app (docs/adr/0030).
+///
+/// Two small Perl programs wrap R; see their sources for details:
+///
+/// - `parent.pl` responds on the parent's socket.
+/// - `child.pl` stands in for the forked R process. It runs under the session's launcher shim and has the session's
+///   log.
 record ShinyFork(ShinyDriver driver) implements KindDriver.Forking {
     private static final KindDriver.Probe READY = new KindDriver.Probe.Greeting("carrel-fork/1", 14);
 
@@ -16,14 +20,15 @@ record ShinyFork(ShinyDriver driver) implements KindDriver.Forking {
             BundledFiles.read("/session/kind/fork/", List.of("parent.R", "parent.pl"));
     private static final Map<String, String> CHILD = BundledFiles.read("/session/kind/fork/", List.of("child.pl"));
 
-    /// The path for fork requests, relative to the parent's `tmp/` directory, which is its `TMPDIR`.
+    /// The path at which the parent process receives fork requests, relative to the parent's `TMPDIR` (`tmp/`).
     private static final String REQUESTS = "requests";
 
     private static final String SERVE = """
             local({ e <- new.env(parent = baseenv()); sys.source(Sys.getenv("CARREL_PARENT"), e); \
             e$parent(Sys.getenv("CARREL_APP"), file.path(Sys.getenv("TMPDIR"), "%s"), Sys.getenv("CARREL_READY")) })""".formatted(REQUESTS);
 
-    /// The R code that makes the parent of a document refuse to fork, so that the sessions can log the reason.
+    /// The R code that a parent process runs if the app is an R Markdown document. Documents cannot be forked, so
+    /// the code prints the reason and exits. The app's sessions then show that reason in their logs.
     private static final String NO_DOCUMENT = """
             message("%san R Markdown document is rendered separately for each session"); \
             quit(save = "no", status = 75L)""".formatted(REFUSED);

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.domain.app.App;
 
-/// The startup files that adapt Shiny apps which were written for a laptop or for another server.
+/// Provides R startup files that let a Shiny app run on Carrel even if it was written for a laptop or for another
+/// hosting product.
 final class ShinyHosting {
     static final String LOAD = """
             local({ e <- new.env(parent = baseenv()); sys.source(Sys.getenv("CARREL_HOSTING"), e); e$hook() })""";
@@ -29,7 +30,8 @@ final class ShinyHosting {
         }
     }
 
-    /// Without their library, renv and packrat either fail or hide the packages that are installed on the node.
+    /// Returns whether the app appears to have an renv or packrat package library. If these tools are activated
+    /// without such a library, they either fail or hide the packages that are installed on the node.
     private static boolean hasProjectLibrary(App app, Path directory) {
         boolean mayBeElsewhere =
                 app.runsInContainer() || app.environment().keySet().stream().anyMatch(name -> name.startsWith("RENV_"));

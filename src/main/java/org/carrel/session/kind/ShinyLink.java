@@ -12,14 +12,14 @@ import org.carrel.domain.kind.ProxyRules.InputMarker;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.session.kind.KindDriver.Site;
 
-/// Installs the R and JavaScript code that lets a Shiny page reconnect after a lost connection (docs/adr/0010).
+/// Installs the *link*: R and JavaScript code that lets a Shiny page reconnect after a lost connection (docs/adr/0010).
+/// Apps, container images and R libraries need no changes.
 ///
-/// The files are copied to the session's directory, so that both ends of a session's link keep the same version when
-/// Carrel is upgraded. The app's start command loads them after the user's R profile and before shiny. Apps, images and
-/// R libraries need no changes.
+/// Each session gets its own copy of the link's files. The session's R and JavaScript code therefore still match after
+/// a Carrel upgrade. R loads the link after the user's R profile and before shiny.
 final class ShinyLink {
-    /// Counts only a linked page's message frames as user activity, because pings and acknowledgments are sent
-    /// automatically.
+    /// Identifies the WebSocket frames that count as user activity on a page that can reconnect. Only message
+    /// frames count, because the page sends pings and acknowledgments automatically.
     static final InputMarker MARKED = new InputMarker("carrel-link=1", 'm');
 
     /// The maximum number of unacknowledged bytes that R buffers for each page.
@@ -27,11 +27,12 @@ final class ShinyLink {
 
     static final Map<String, String> FILES = files();
 
-    /// The path that responds if the session can enforce read-only access for viewers.
+    /// The URL path that Carrel requests to find out whether a session can enforce read-only access for viewers.
+    /// Such a session responds with status 204.
     static final String VIEWER_SUPPORT_PATH = "/carrel-mirror";
 
-    /// The R code that loads the link. If loading fails, the error is written to the session's log and the app
-    /// still starts.
+    /// The R code that loads `link.R`, which lets pages reconnect. If loading fails, the error goes to the
+    /// session's log and the app still starts.
     static final String LOAD = """
             local(tryCatch({ d <- Sys.getenv("CARREL_LINK"); if (nzchar(d)) { e <- new.env(parent = baseenv()); \
             sys.source(file.path(d, "link.R"), e); \
@@ -41,7 +42,8 @@ final class ShinyLink {
 
     private ShinyLink() {}
 
-    /// A session can have only a few startup files, so each end of the link is one file.
+    /// Concatenates the reconnection code into one R file and one JavaScript file, because a session can have only
+    /// a few startup files.
     private static Map<String, String> files() {
         return Map.of(
                 "link.R",
@@ -55,13 +57,14 @@ final class ShinyLink {
         return Stream.of(names).map(texts::get).collect(Collectors.joining());
     }
 
-    /// Whether R is working for its user; see `link-busy.R`.
+    /// Returns whether the session's R process is computing for its user. See `link-busy.R`.
     static boolean isBusy(Endpoint endpoint) {
         return endpoint instanceof Endpoint.Unix(var socket)
                 && Files.exists(Path.of(socket + ".busy"), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /// Returns the environment variables that enable the link, or none if the app has no resume window.
+    /// Returns the environment variables that let the session's pages reconnect. If the app has no `resumeWindow`,
+    /// reconnection is off and the map is empty.
     static Map<String, String> environment(App app, Site site) {
         return app.resumeWindow()
                 .map(window -> Map.of(

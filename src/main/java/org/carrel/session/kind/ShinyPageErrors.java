@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.domain.session.PageError;
 
-/// Finds crashed pages in the log of a Shiny session. An error in an observer ends the page, but R keeps running.
+/// Finds crashed pages in the log of a Shiny session. An error in a Shiny observer disconnects the browser page, but
+/// the R process keeps running.
 public final class ShinyPageErrors {
     private static final Pattern PAGE_ENDED = Pattern.compile("carrel link: page \\S{1,100} ended: (.*)");
     private static final String ERROR = "error: ";

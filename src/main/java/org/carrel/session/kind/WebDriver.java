@@ -19,14 +19,18 @@ import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.PortRelay;
 
-/// Runs any command that serves HTTP. In the command, `{socket}` is replaced by the path of a Unix socket, and `{port}`
-/// by a loopback port. `{prefix}` is replaced by `/s/<id>`, for programs that generate absolute links.
+/// Runs any command that serves HTTP. The command can contain these placeholders:
 ///
-/// Only the session and the gateway can reach a socket, but every local user can reach a port. If users are isolated, a
-/// program that needs a port therefore gets a private network, and the launcher relays a socket to the port
-/// (docs/adr/0006). Container apps work the same way, and run the image's default command if they have no command.
+/// - `{socket}`: the path of a Unix socket
+/// - `{port}`: a loopback port
+/// - `{prefix}`: `/s/<id>`, for programs that generate absolute links
 ///
-/// For any other app without a command, `FrameworkLauncher` derives the command from the app's files.
+/// Only the session and the gateway can reach the socket, but every local user could reach a port. If Carrel isolates
+/// users, a program that needs a port therefore runs in a private network. The launcher then relays a Unix socket to
+/// that port (docs/adr/0006). Container apps use the same relay.
+///
+/// If a container app has no command, it runs the image's default command. If any other app has no command,
+/// `FrameworkLauncher` derives one from the app's files.
 public final class WebDriver implements KindDriver {
     public static final KindId ID = new KindId("web");
 
@@ -150,8 +154,8 @@ public final class WebDriver implements KindDriver {
                 : Optional.of("the program " + program + " was not found or is not executable");
     }
 
-    /// Returns whether the app uses the placeholder. Environment variables are checked only if the command does not
-    /// specify where to listen.
+    /// Returns whether the app uses the placeholder. If the app's command contains `{socket}` or `{port}`, only the
+    /// command is searched. Otherwise, the app's environment variables are searched.
     private static boolean uses(App app, String placeholder) {
         boolean isInCommand = app.command().stream().anyMatch(word -> word.contains(SOCKET) || word.contains(PORT));
         return (isInCommand ? app.command() : app.environment().values())

@@ -19,9 +19,12 @@ import org.carrel.session.Sessions;
 import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
 
-/// Starts a user's session only after the sessions of a former account with the same name have ended. Placements know
-/// users only by name, so they would return the former account's session, and both would run as one system user.
-/// @param timeout how long a request waits for those sessions to end
+/// Handles session requests from a user whose name previously belonged to another account. The request waits until the
+/// former account's sessions have ended.
+///
+/// Placement identifies users only by name, so it could otherwise give the new user a session of the former account.
+/// The sessions of both accounts would also run as the same system user.
+/// @param timeout how long a request waits for the former account's sessions to end
 public record AccountStarts(Starts starts, Sessions sessions, Views views, UserStatuses users, Duration timeout)
         implements Starts {
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
@@ -39,16 +42,16 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
                 : result;
     }
 
-    /// Returns the live sessions of former accounts. Sessions on unreachable nodes are omitted, because those nodes
-    /// end them when they recover.
+    /// Returns the live sessions of former accounts that had this user's name. Sessions on an unreachable node are
+    /// omitted, because that node ends such sessions itself when it recovers.
     private List<Session> ofFormerAccounts(Owner user, View view) {
         return view.table().ofOwner(user).values().stream()
                 .filter(it -> it.state().isLive() && view.unreachableSince(it).isEmpty() && isOfFormerAccount(it))
                 .toList();
     }
 
-    /// Stops the former accounts' sessions and waits for them. Nodes normally do this themselves, but earlier
-    /// versions do not.
+    /// Stops the sessions of former accounts that had this user's name, and waits for the sessions to end. A node
+    /// normally stops such sessions itself, but a node with an earlier Carrel version does not.
     /// @return whether all the sessions have ended
     private boolean endFormerSessions(Owner user) throws InterruptedException {
         for (Session session : ofFormerAccounts(user, views.current()))

@@ -5,18 +5,18 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// Limits how many of a gateway's placements query nodes at the same time. The others wait in FIFO order. Without a
-/// limit, hundreds of concurrent queries to busy nodes would all time out and be retried.
+/// Limits how many of a gateway's placements query nodes at the same time. Further placements wait in FIFO order.
+/// Without a limit, hundreds of concurrent queries to busy nodes would all time out and be retried.
 ///
-/// The limit adapts like TCP's congestion window (additive increase, multiplicative decrease; RFC 5681). It is halved
-/// after a timeout, and grows by one after as many successes as the current limit.
+/// The limit adapts like TCP's congestion window (additive increase, multiplicative decrease; RFC 5681). A timeout
+/// halves the limit. A limit of N grows by one after N successes.
 final class ConcurrencyLimiter {
     private final int maxLimit;
     private final Deque<Permit> waiting = new ArrayDeque<>();
     private double limit;
     private int active;
-    /// The number of permits still held from before the limit was last halved. Their timeouts do not halve the
-    /// limit again.
+    /// The number of permits that were granted before the limit was last halved and are still held. While this
+    /// number is above 0, a timeout does not halve the limit again.
     private int activeAtLastDecrease;
 
     /// @param maxLimit the upper bound for the limit, which must be at least 1
@@ -57,7 +57,7 @@ final class ConcurrencyLimiter {
         }
 
         /// Acquires the permit or joins the queue.
-        /// @return whether the permit is held; if not, the callback runs when it is granted
+        /// @return true if the permit is now held. Otherwise, `onGranted` runs when the permit is granted
         boolean acquireOrEnqueue() {
             synchronized (ConcurrencyLimiter.this) {
                 if (held || queued) return held;

@@ -8,12 +8,16 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionKey;
 
-/// Finds the node on which a user is signed in directly to the server of an attached app. With shared homes, the user's
-/// session must run on that node, because a second R process elsewhere would write the same files.
+/// Finds the node on which a user has signed in directly to an attached server, such as RStudio Server, without going
+/// through Carrel.
+///
+/// If the nodes share home directories, the user's Carrel session must run on that node. On any other node, a second R
+/// process would write the same files.
 final class DirectSignInLocator {
     private DirectSignInLocator() {}
 
-    /// Returns the node, based on the latest information received from other nodes.
+    /// Returns the node on which the key's owner is signed in directly to the app's server. The result is based on
+    /// the latest reports from the other nodes.
     static Optional<NodeName> findNode(SessionKey key, App app, View view) {
         boolean sameFiles = app.where().files().orElse(true);
         if (app.attachment().isEmpty() || !sameFiles) return Optional.empty();

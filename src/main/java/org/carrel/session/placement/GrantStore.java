@@ -12,7 +12,8 @@ import org.carrel.domain.quota.Grant;
 import org.carrel.domain.quota.GrantRecord;
 import org.carrel.session.QuotaGrants;
 
-/// Quota increases in the replicated store. Only gateways apply quotas, so agents do not receive them.
+/// Keeps temporary quota increases (grants) in the replicated store. Only gateways enforce quotas, so only gateways
+/// receive these records.
 public record GrantStore(ReplicatedMap<GrantRecord> records, Accounts accounts) implements QuotaGrants {
     private static final int MAX_RECORDS = 10_000;
     /// How long a record is kept after its grant has expired, in case another node's clock is behind.

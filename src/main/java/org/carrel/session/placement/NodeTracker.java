@@ -70,9 +70,14 @@ final class NodeTracker {
         return knownNodes;
     }
 
-    /// Returns the quota server, which is the reachable gateway that has been running longest. Each node announces
-    /// its own start time, so all nodes agree and a new node never takes over. This node is always a candidate,
-    /// because only gateways start sessions.
+    /// Returns the node that enforces session limits for the cluster. This quota server is the reachable gateway
+    /// that has been running longest.
+    ///
+    /// Each node announces its own start time. All nodes therefore choose the same gateway, and a newly started
+    /// gateway never displaces it.
+    ///
+    /// The local node is always a candidate. This method is called only when starting sessions, which only gateways
+    /// do.
     Optional<NodeName> quotaServer() {
         View view = views.current();
         Stream<NodeFacts> others = view.others().values().stream()

@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs one `PlacementState` machine, providing its event queue, timer and calls to other nodes. It ends at the latest
-/// when no client has polled it for `PlacementState.RENEWAL_TIMEOUT`.
+/// Finds a node for one session request by running a `PlacementState` state machine. This class provides the event
+/// queue, the timer and the calls to other nodes.
+///
+/// If no client polls the placement for `PlacementState.RENEWAL_TIMEOUT`, the placement ends.
 final class Placement {
     private static final Logger log = LoggerFactory.getLogger(Placement.class);
     /// How often the placement checks for changes in the known nodes.
@@ -39,11 +41,12 @@ final class Placement {
     private final String placementId;
     private final Context context;
     private final BlockingQueue<PlacementEvent> events = new LinkedBlockingQueue<>();
-    /// The calls in flight. They are not sent again, because the peer connection is reliable.
+    /// The calls to nodes that are still waiting for a response. Such a call is not sent again, because the
+    /// connection between nodes is reliable.
     private final Set<PlacementState.Send> inFlight = ConcurrentHashMap.newKeySet();
     private final ConcurrencyLimiter.Permit permit;
     private final long startNanos = System.nanoTime();
-    /// The events that arrived while this placement was waiting for a permit.
+    /// The events that arrived while this placement was waiting for a permit from the `ConcurrencyLimiter`.
     private final List<PlacementEvent> deferred = new ArrayList<>();
     private PlacementStage stage = new PlacementStage.Looking();
     private int attempts;
@@ -79,7 +82,8 @@ final class Placement {
         thread = Thread.ofVirtual().name("placement-" + placementId).start(this::run);
     }
 
-    /// Aborts the placement because Carrel is shutting down. A waiting client must retry with another process.
+    /// Aborts the placement because Carrel is shutting down. A waiting client must send its request again, to
+    /// another gateway or to the restarted Carrel.
     void close() {
         Thread running = thread;
         if (running != null) running.interrupt();
@@ -196,13 +200,14 @@ final class Placement {
         return event instanceof PlacementEvent.Cancel || event instanceof PlacementEvent.Leave;
     }
 
-    /// Returns whether the event is a node's grant of the requested session.
+    /// Returns whether the event reports that a node has accepted the requested session.
     private static boolean isGrant(@Nullable PlacementEvent event) {
         return event instanceof PlacementEvent.ReplyReceived(var from, var call, PlacementReply.OfAgent(var answer))
                 && answer instanceof NodeAnswer.Granted;
     }
 
-    /// Returns whether a resting placement would query nodes again, for which it first needs a permit.
+    /// Returns whether a paused placement is about to query nodes again. If so, the placement first needs a permit
+    /// from the `ConcurrencyLimiter`.
     private boolean mayEndRest(PlacementState placementState, @Nullable PlacementEvent event, boolean nodesChanged) {
         if (!placementState.isPaused() || isCancellation(event) || isGrant(event)) return false;
         return nodesChanged
@@ -210,8 +215,8 @@ final class Placement {
                 || !now().isBefore(placementState.nextTickAt());
     }
 
-    /// Returns how long to wait for the next event. A placement that is waiting for a permit receives an event when
-    /// the permit is granted.
+    /// Returns how long to wait for the next event. While the placement waits for a `ConcurrencyLimiter` permit, no
+    /// earlier wake-up is needed, because granting the permit sends an event.
     private Duration pollTimeout(PlacementState placementState) {
         return permit.isWaiting() ? POLL_INTERVAL : untilWake(placementState);
     }

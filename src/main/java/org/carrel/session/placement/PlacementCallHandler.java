@@ -16,8 +16,8 @@ import org.carrel.session.Homes;
 import org.carrel.session.Reservations;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the placement calls that this node receives, both for its agent and as the lock server for its share of the
-/// session keys.
+/// Handles the placement calls that this node receives. Queries and reservations go to the local agent. This node also
+/// manages the locks for a share of the cluster's session keys, and this class handles those lock requests.
 public final class PlacementCallHandler {
     private final Reservations agent;
     private final Homes homes;
@@ -33,7 +33,7 @@ public final class PlacementCallHandler {
         this.keyLock = KeyLock.of(node, agent.epoch());
     }
 
-    /// Lets this node also act as the quota server.
+    /// Lets this node enforce the cluster's session limits whenever the gateways select it as the quota server.
     /// @param views a gateway's views, which include the sessions of all nodes
     public void enableQuotaServer(Views views, AppCatalog appCatalog) {
         quotaServer = new QuotaServer(views, appCatalog, time);
@@ -72,8 +72,8 @@ public final class PlacementCallHandler {
                 : answer;
     }
 
-    /// Reserves a session after checking the home directory locally, because the caller's information about its
-    /// location may be out of date.
+    /// Checks that this node can use the user's home directory, and then reserves the session. The check is
+    /// necessary because the calling gateway may have outdated information about where the directory is.
     private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
         Optional<String> problem = homes.homeProblem(reserve.key());
         if (problem.isPresent()) return Optional.of(new NodeAnswer.Impossible(problem.get()));

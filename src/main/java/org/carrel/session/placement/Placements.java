@@ -45,19 +45,21 @@ import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
 import org.carrel.session.UsedTime;
 
-/// Manages this gateway's placements, one for each session request that is in progress or queued.
+/// Manages this gateway's placements. A placement selects the node for one session request, and exists while that
+/// request is in progress or queued.
 public final class Placements implements Starts, AutoCloseable {
     /// The maximum number of open placements. Each uses a virtual thread and a few kilobytes.
     static final int MAX_PLACEMENTS = 4096;
     /// The maximum number of placements that query nodes concurrently. The others wait for a few milliseconds.
     static final int MAX_CONCURRENT_QUERIES = 8;
     static final int MAX_PLACEMENTS_PER_USER = 64;
-    /// The time within which an unobstructed placement is expected to finish.
+    /// How long a request waits for its placement under normal conditions.
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    /// The placement timeout on a node that is still joining the cluster. It is shorter than the clients' timeout.
+    /// How long a request waits for its placement while this node is still joining the cluster. The wait ends
+    /// before the client times out.
     private static final Duration JOINING_TIMEOUT = Duration.ofSeconds(20);
-    /// The additional time for a placement that is delayed by a burst of requests. It is shorter than the timeout
-    /// of proxies.
+    /// How much longer a request may wait if a burst of requests delays its placement. The wait ends before an HTTP
+    /// proxy times out.
     private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(40);
     /// The time after which a waiting user is shown the reason for the wait.
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(2);
@@ -96,9 +98,9 @@ public final class Placements implements Starts, AutoCloseable {
             InstantSource time) {}
 
     /// The node on which the placements run.
-    /// @param isGateway whether this node's certificate has the gateway role; other nodes do not reveal their
-    ///     sessions without it
-    /// @param ready whether this node has finished discovering the other members
+    /// @param isGateway whether this node's certificate has the gateway role. Other nodes reveal their sessions
+    ///     only to gateways
+    /// @param ready whether this node has finished discovering the other nodes of the cluster
     public record Self(NodeName name, Map<String, String> labels, BooleanSupplier isGateway, BooleanSupplier ready) {}
 
     public Placements(Parts parts) {
@@ -134,12 +136,13 @@ public final class Placements implements Starts, AutoCloseable {
                 parts.time()));
     }
 
-    /// Creates a service launcher that uses the same node information. The caller must close it.
+    /// Creates a service launcher that shares this object's `NodeTracker`. The caller must close the launcher.
     public ServiceLaunches launches() {
         return new ServiceLaunches(nodeTracker, catalog, nodes);
     }
 
-    /// Returns this node's share of the app's warm sessions, or empty if the other members are not known yet.
+    /// Returns how many of the app's warm sessions this node should run, or empty if the other nodes are not known
+    /// yet.
     public OptionalInt warmShare(App app) {
         Optional<WarmSessionRules> warm = app.launching().warm();
         if (warm.isEmpty()) return OptionalInt.of(0);
@@ -225,8 +228,9 @@ public final class Placements implements Starts, AutoCloseable {
                 : Optional.empty();
     }
 
-    /// Estimates the waiting time from recently ended sessions that ran on a candidate node and were at least as
-    /// large as the request.
+    /// Estimates the waiting time from how often sessions have ended recently. Only sessions that would have made
+    /// room for this request count. Such a session ran on an eligible node and had at least the requested
+    /// resources.
     private Optional<ExpectedWait> estimateWait(int position, PlacementRequest request) {
         Set<NodeName> candidates = Set.copyOf(nodeTracker.current().candidates(request));
         return recentEnds.estimateWait(
@@ -316,8 +320,8 @@ public final class Placements implements Starts, AutoCloseable {
                 : placementStage.sentence();
     }
 
-    /// Keeps waiting while the placement is merely slow. A failed node does not cause a long wait, because it is
-    /// soon marked as down.
+    /// Waits up to `BUSY_TIMEOUT` while only high load delays the placement. A failed node initially looks like a
+    /// busy node. However, the cluster soon marks it as down, which ends the wait.
     private PlacementStage awaitWhileBusy(Placement placement, PlacementStage first) throws InterruptedException {
         PlacementStage placementStage = first;
         long deadline = System.nanoTime() + BUSY_TIMEOUT.toNanos();
@@ -326,8 +330,8 @@ public final class Placements implements Starts, AutoCloseable {
         return placementStage;
     }
 
-    /// Returns whether the placement is merely slow, as in a burst: no node has been asked yet, or healthy nodes
-    /// have not responded in time.
+    /// Returns whether only high load delays the placement, as in a burst of requests. This is the case if no node
+    /// has been asked yet, or if all nodes that failed to respond in time are still up.
     private boolean isOnlyBusy(PlacementStage placementStage) {
         return placementStage instanceof PlacementStage.Looking
                 || placementStage instanceof PlacementStage.HolderUnresponsive(var nodes)

@@ -36,8 +36,8 @@ import org.carrel.session.UsedTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Obtains a permit from the quota server before a session that is subject to limits starts. Such a session never
-/// starts without a permit.
+/// Asks the quota server for a permit to start a session. The quota server is the gateway that enforces the cluster's
+/// session limits. If any limit applies to a session, the session never starts without a permit.
 final class QuotaClient {
     private static final Logger log = LoggerFactory.getLogger(QuotaClient.class);
     /// The maximum number of tracked requests. The least recently polled requests are evicted first.
@@ -56,7 +56,7 @@ final class QuotaClient {
     private final Parts parts;
     private final Map<Request, TrackedRequest> tracked = new LinkedHashMap<>();
 
-    /// @param ready whether this node has finished discovering the other members
+    /// @param ready whether this node has finished discovering the other nodes of the cluster
     /// @param time a monotonic clock
     record Parts(
             Views views,
@@ -94,7 +94,8 @@ final class QuotaClient {
         return refusal.filter(any -> !returns).map(this::withEstimatedWait);
     }
 
-    /// Checks the weekly time budgets. Only known usage counts, so an unreachable node never causes a refusal.
+    /// Checks the user's weekly limits on session time. Time used on unreachable nodes is unknown and does not
+    /// count. An unreachable node therefore never causes a refusal.
     private Optional<StartResult> checkBudgets(Owner user, List<Budget> budgets) throws InterruptedException {
         if (budgets.isEmpty()) return Optional.empty();
         UsedTime.Used used = parts.used().thisWeek(user);
@@ -110,7 +111,7 @@ final class QuotaClient {
     private StartResult withEstimatedWait(StartResult refusal) {
         if (!(refusal instanceof StartResult.Waiting(PlacementStage.AtLimit(var limit, var place), var again, var _)))
             return refusal;
-        Predicate<Session> freesPlace = session -> limit.counted().includes(session.key(), parts.catalog()::quotaGroup);
+        Predicate<Session> freesPlace = session -> limit.scope().includes(session.key(), parts.catalog()::quotaGroup);
         return new StartResult.Waiting(
                 new PlacementStage.AtLimit(limit, place),
                 again,
@@ -141,14 +142,14 @@ final class QuotaClient {
             case QuotaAnswer.Permitted() -> Optional.empty();
             case QuotaAnswer.LimitReached(var limit, var used, var ending, var before) -> {
                 // A user whose other session is already stopping only has to wait.
-                boolean waits = start.waits() && (ending || !limit.counted().isOneUsers());
+                boolean waits = start.waits() && (ending || !limit.scope().isOneUsers());
                 if (waits)
                     yield Optional.of(
                             new StartResult.Waiting(new PlacementStage.AtLimit(limit, before + 1), POLL_INTERVAL));
-                if (limit.counted().isOneUsers())
+                if (limit.scope().isOneUsers())
                     yield Optional.of(new StartResult.Limited(new QuotaExceeded.Sessions(limit, used)));
                 yield Optional.of(new StartResult.Full(
-                        limit.describe() + (limit.most() == 1 ? " is" : " are") + " in use; try again later", RETRY));
+                        limit.describe() + (limit.max() == 1 ? " is" : " are") + " in use; try again later", RETRY));
             }
             case QuotaAnswer.Overloaded() ->
                 Optional.of(

@@ -11,8 +11,8 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner;
 
-/// Enforces session limits while the other nodes regard this node as the quota server. Decisions are based on this
-/// node's view of the whole cluster.
+/// Enforces the session limits for the whole cluster, based on this node's view of all sessions. It receives requests
+/// only while the gateways select this node as the quota server (see `NodeTracker.quotaServer`).
 final class QuotaServer {
     private final Views views;
     private final AppCatalog appCatalog;

@@ -16,8 +16,8 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
 
-/// Tracks when the cluster's sessions ended, in order to estimate waiting times in the queue. After a restart, it knows
-/// only the ended sessions that are still in the view.
+/// Tracks when the cluster's sessions ended, in order to estimate waiting times in the queue. The times are kept only
+/// in memory. After Carrel restarts, this class knows only the ended sessions that the cluster view still lists.
 final class RecentSessionEnds implements AutoCloseable {
     private static final int MAX_SESSIONS = 2_000;
 

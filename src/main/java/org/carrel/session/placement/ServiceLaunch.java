@@ -32,19 +32,23 @@ import org.carrel.session.ServiceStatus.State;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Scales a service to a number of replicas. It asks every node whether it is assigned a replica, stops surplus
-/// replicas and starts missing ones. Each missing replica is tried on successive candidates until it becomes ready.
-/// Unreachable nodes are reported and not counted.
+/// Scales a service to a given number of replicas.
+///
+/// The launch first asks all nodes for their assigned replicas. It then stops surplus replicas and starts missing ones.
+/// If a replica fails to become ready on one node, the launch tries the next eligible node.
+///
+/// The launch reports unreachable nodes and does not count their replicas.
 final class ServiceLaunch {
     /// If the reader is slow or gone, output lines are dropped while this many steps are queued.
     private static final int MAX_QUEUED_STEPS = 10_000;
 
     private static final Logger log = LoggerFactory.getLogger(ServiceLaunch.class);
     private static final long POLL_INTERVAL_MILLIS = 200;
-    /// This timeout allows an hour for installation, an hour for startup and a small margin.
+    /// How long to wait for a replica to become ready. The timeout allows an hour for installation, an hour for
+    /// startup and a small margin.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(125);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
-    /// How long a node may stop responding during a start before the start counts as failed.
+    /// If a node does not respond for this long while it starts a replica, the replica counts as failed.
     private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final AppId app;

@@ -14,8 +14,10 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.session.ServiceLauncher;
 
-/// Runs the service launches that this node initiates, with at most one per app. Each launch has its own virtual
-/// thread. Closing interrupts the launches, but nodes keep running the replicas already assigned to them.
+/// Runs the service launches that this node initiates. Each app can have one launch at a time, and each launch has its
+/// own virtual thread.
+///
+/// Closing this object interrupts the launches. Replicas that were already assigned to nodes keep running.
 public final class ServiceLaunches implements ServiceLauncher, AutoCloseable {
     private final NodeTracker nodeTracker;
     private final AppCatalog appCatalog;
@@ -44,8 +46,8 @@ public final class ServiceLaunches implements ServiceLauncher, AutoCloseable {
         return Optional.of(steps);
     }
 
-    /// Builds the placement request. If the app is not in this node's catalog, its requirements are unknown, and
-    /// each node that has the app decides for itself.
+    /// Builds the placement request for a service's replicas. If this node's catalog lacks the app, the request
+    /// specifies no resources or labels. Each node that has the app then checks the app's requirements itself.
     private PlacementRequest placementRequest(AppId app) {
         SessionKey key = new SessionKey(Role.SERVICE.of(app.value()), app, SessionKey.DEFAULT_NAME);
         return appCatalog

@@ -8,8 +8,8 @@ import org.carrel.base.Digests;
 import org.carrel.base.RandomBytes;
 import org.carrel.domain.session.SessionId;
 
-/// The code in a sharing link, which consists of the session ID and 128 random bits. Carrel does not store the code
-/// itself.
+/// The code in a sharing link. The code consists of the session ID and 128 random bits. Carrel stores only the code's
+/// digest.
 public record ShareCode(SessionId session, String secret) {
     private static final int SECRET_BYTES = 16;
     private static final Pattern PATTERN = Pattern.compile("[a-z2-7]{16}-[0-9a-f]{32}");
@@ -28,7 +28,8 @@ public record ShareCode(SessionId session, String secret) {
         return session + "-" + secret;
     }
 
-    /// Returns the hex SHA-256 of the code, by which the session's node recognizes it.
+    /// Returns the SHA-256 digest of the code in hexadecimal. The session's node uses the digest to recognize the
+    /// code.
     public String digest() {
         byte[] hash = Digests.sha256().digest(text().getBytes(StandardCharsets.US_ASCII));
         return HexFormat.of().formatHex(hash);

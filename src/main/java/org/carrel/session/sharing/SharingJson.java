@@ -33,8 +33,9 @@ public record SharingJson(List<LinkJson> links, List<ParticipantJson> participan
         }
     }
 
-    /// @param link null for administrators and in data from earlier versions
-    /// @param account null in data from earlier versions
+    /// @param link the ID of the sharing link that the participant used; null for administrators and in data from
+    ///     earlier Carrel versions
+    /// @param account the participant's account ID; null in data from earlier Carrel versions
     public record ParticipantJson(
             String user,
             String role,
@@ -77,7 +78,10 @@ public record SharingJson(List<LinkJson> links, List<ParticipantJson> participan
                         .toList());
     }
 
-    /// Earlier versions did not record the link, but a guest has the role and the expiry time of the link they used.
+    /// Returns the ID of the sharing link that the participant used.
+    ///
+    /// Earlier Carrel versions did not record this ID. A participant inherits the link's role and expiry time, so
+    /// for old data this method finds the link by those values.
     private Optional<String> linkOf(ParticipantJson guest) {
         if (guest.link != null || guest.account != null) return Optional.ofNullable(guest.link);
         return links.stream()

@@ -27,8 +27,8 @@ final class CrashRecoveryDemo {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(8);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
-    /// The demo is started with setsid, so that Ctrl-C reaches only this process. A demo that is interrupted during
-    /// startup would exit without stopping its sessions.
+    /// The program that detaches the demo's child process from the terminal, so that Ctrl-C reaches only the parent
+    /// process. If Ctrl-C interrupted the child during startup, the child would exit without stopping its sessions.
     private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss");
@@ -135,7 +135,7 @@ final class CrashRecoveryDemo {
         if (!demo.waitFor(SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) demo.destroyForcibly();
     }
 
-    /// The totals across all kills.
+    /// The downtime and survival statistics for all the times that the demo process was killed.
     private static final class Tally {
         private final List<Duration> downtimes = new ArrayList<>();
         private int sessions;

@@ -53,7 +53,8 @@ import picocli.CommandLine.Option;
         footer = {"", "Example:", "  carrel demo --port 8080 --password open-sesame"})
 public final class DemoCommand implements Callable<Integer> {
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
-    /// The minimum number of seconds between kills, which leaves time to restart Carrel and inspect its sessions.
+    /// The minimum interval at which `--kill-us` kills Carrel. The interval leaves time to restart Carrel and
+    /// inspect its sessions.
     private static final int MIN_KILL_INTERVAL_SECONDS = 3;
 
     private static final int MAX_KILL_INTERVAL_SECONDS = 3600;
@@ -225,8 +226,8 @@ public final class DemoCommand implements Callable<Integer> {
         return new CrashRecoveryDemo(arguments, address, secret, interval, own.resolve("kill-us.log")).run();
     }
 
-    /// Returns the default number of nodes. A cluster is the default only for root, because root privileges are
-    /// needed to hide the cluster key from sessions.
+    /// Returns the default number of nodes: three for root, and otherwise one. Several nodes need a cluster key,
+    /// and only root can hide that key from sessions.
     private static int defaultNodes() throws IOException {
         return Privileges.isRoot() ? DEFAULT_NODES : 1;
     }
@@ -295,7 +296,8 @@ public final class DemoCommand implements Callable<Integer> {
         Files.write(file, lines, StandardCharsets.UTF_8);
     }
 
-    /// Hashes the password, or reuses a matching hash from the users file. A new salt would sign out all users.
+    /// Returns a hash of the password. If the users file already contains a matching hash, returns that hash.
+    /// Hashing again would use a new salt, and a changed hash signs the users out.
     private static PasswordHash hashOf(String password, Path file) throws IOException {
         if (!Files.isReadable(file)) return PasswordHash.of(password);
         return UsersFileContent.parse(Files.readString(file)).entries().values().stream()
@@ -356,8 +358,8 @@ public final class DemoCommand implements Callable<Integer> {
             System.out.println(String.join("\n", summary(server)));
         }
 
-        /// Returns the startup summary. The address and the accounts come last, because a new user needs them
-        /// first.
+        /// Returns the lines to print when the demo is ready. The address and the accounts matter most to a new
+        /// user, so they appear at the bottom, where they are easiest to see.
         private List<String> summary(Server server) {
             List<String> lines = new ArrayList<>(
                     List.of("carrel: the demo is ready. Press Ctrl-C to stop it and its sessions.", ""));

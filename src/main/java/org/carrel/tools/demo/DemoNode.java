@@ -12,14 +12,17 @@ import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.placement.PlacementStrategy;
 
 /// One node of the demo. Each node has its own loopback address, so that the nodes connect as separate machines would.
-/// @param number the node's number, starting at 1; users start and connect to the first node
+/// @param number the node's position in the demo, counting from 1. Node 1 is the node that users start and connect to
 /// @param nodeCount the number of nodes, at most 5; a single node does not form a cluster
 public record DemoNode(int number, int nodeCount) {
     public static final int MAX_NODES = 5;
     private static final int DEFAULT_PORT = 8080;
-    /// The number of port pairs available to demos. All of these ports are far below Linux's ephemeral range, in
-    /// which an outgoing connection could occupy a node's port. The number is prime, so that demos on ports 8080
-    /// and 18080 get different pairs.
+    /// The number of port pairs (peer port and membership port) available to demos. A demo's HTTP port, modulo this
+    /// number, determines its pair. The number is prime, so that HTTP ports such as 8080 and 18080 get different
+    /// pairs.
+    ///
+    /// All pairs are far below Linux's ephemeral port range. In that range, an outgoing connection could occupy a
+    /// node's port.
     private static final int PORT_PAIRS = 2269;
 
     public static final DemoNode STANDALONE = new DemoNode(1, 1);
@@ -58,8 +61,8 @@ public record DemoNode(int number, int nodeCount) {
         return first + number - 1;
     }
 
-    /// @param port the HTTP port of the first node, from which the cluster ports are derived so that two demos on
-    ///     one machine do not conflict
+    /// @param port the HTTP port of the first node. The cluster ports are derived from it, so that two demos on one
+    ///     machine do not conflict
     ClusterSettings cluster(Path key, int port) {
         int portOffset = portOffset(port);
         List<Candidate> peers = IntStream.rangeClosed(1, nodeCount)

@@ -19,9 +19,10 @@ import org.carrel.server.host.CarrelInstallation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the demo's additional nodes as separate processes, as if they were on separate machines. Each additional node
-/// polls the first node's health endpoint. It exits after the first node has stopped or been killed, but keeps running
-/// if another process takes over the first node.
+/// Runs every demo node except the first in a separate process, as if each node had its own machine.
+///
+/// These additional nodes poll the first node's health endpoint. If the first node is stopped or killed, they exit. If
+/// a new process takes over as the first node, they keep running.
 final class DemoNodes {
     private static final Logger log = LoggerFactory.getLogger(DemoNodes.class);
     /// The additional nodes are started with setsid, so that Ctrl-C reaches only the first node.
@@ -29,15 +30,15 @@ final class DemoNodes {
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(25);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
-    /// The number of consecutive failed health checks after which a node exits. This leaves a slow machine enough
-    /// time to restart a killed first node.
+    /// An additional node exits after this many consecutive health checks of the first node have failed. The limit
+    /// gives a slow machine enough time to restart a first node that was killed.
     private static final int MAX_FAILED_POLLS = 15;
     /// A process that was ended by a signal exits with this status plus the signal's number.
     private static final int SIGNALED = 128;
 
-    /// The process of an additional node.
-    /// @param logFile the node's log file. The path is resolved before root privileges are dropped, because that
-    ///     changes the default directories
+    /// The process of a demo node other than the first.
+    /// @param logFile the node's log file. Dropping root privileges changes the default directories, so the path is
+    ///     resolved beforehand
     private record NodeProcess(DemoNode node, Process process, Path logFile) {}
 
     private final List<DemoNode> nodes;

@@ -28,9 +28,9 @@ record DemoRserve(int port, boolean requested) {
         return new DemoRserve(requested.orElse(FrontRules.DEFAULT_PORT), requested.isPresent());
     }
 
-    /// Checks that the port is available. Only the node that opens the port should call this method. Another Rserve
-    /// on the default port must not prevent the demo from starting.
-    /// @return this configuration, or a disabled one if the default port is in use
+    /// Checks that the Rserve port is free. Only the node that opens the port should call this method.
+    /// @return this configuration if the port is free. If the default port is in use, the result disables Rserve,
+    ///     so that the demo can still start
     DemoRserve checkPort(Consumer<String> print) throws StartException {
         if (port == 0) return this;
         try (Socket probe = new Socket()) {

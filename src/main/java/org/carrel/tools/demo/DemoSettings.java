@@ -75,9 +75,9 @@ public record DemoSettings(Settings settings, String password) {
                 new Account(new UserId("admin"), Set.of("users", "admin")));
     }
 
-    /// Returns a copy that runs Rserve on each node. Only the first node opens the TCP front, because all nodes
-    /// share one machine.
-    /// @param port the port of the front, from 1 to 65535
+    /// Returns a copy of these settings that adds Rserve as a service on each node. All nodes share one machine, so
+    /// only the first node opens the TCP front.
+    /// @param port the port of the TCP front, from 1 to 65535
     public DemoSettings withRserve(DemoNode node, int port) {
         Optional<FrontRules> front = node.isFirst() ? Optional.of(FrontRules.at(port)) : Optional.empty();
         List<App> apps = new ArrayList<>(settings.catalog().apps());
@@ -93,7 +93,7 @@ public record DemoSettings(Settings settings, String password) {
         return new DemoSettings(settings.withApps(apps), password);
     }
 
-    /// Returns a copy with the demo settings of all features.
+    /// Returns a copy of these settings in which each section of `schema` has added its values for the demo.
     public DemoSettings withFeatures(SettingsSchema schema, DemoNode node) {
         Settings all = settings;
         for (SettingsSection<?> section : schema.sections()) all = section.addToDemo(all, node.isFirst());
@@ -166,8 +166,8 @@ public record DemoSettings(Settings settings, String password) {
         return defaultPaths.demo(FIRST_NODE).settings().resolve("users");
     }
 
-    /// Returns the configuration for `LiveAppCatalog`, which reads only the demo's apps directory and none of the
-    /// user's files.
+    /// Returns the configuration for `LiveAppCatalog`. With this configuration, the catalog reads only the demo's
+    /// apps directory and none of the user's files.
     public Configuration configuration(SettingsSchema schema, MachineSize machine) {
         Path state = settings.stateDirectory();
         return Configuration.fixed(settings, state.resolve("carrel.yaml"), schema, machine);
@@ -233,7 +233,6 @@ public record DemoSettings(Settings settings, String password) {
                 App.DEFAULT_START_TIMEOUT);
     }
 
-    /// Generates a password of four random words.
     public static String newPassword() {
         return generatePassword(new SecureRandom());
     }

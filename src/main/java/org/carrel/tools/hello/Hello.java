@@ -14,11 +14,12 @@ import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The built-in test app, a small web server that does not need R. It shows its user and where it runs, and echoes
-/// WebSocket messages. It also keeps an in-memory counter, which reveals when the process has been replaced.
+/// The built-in test app, a small web server that does not need R. The app shows the user's name and where the app
+/// runs, and echoes WebSocket messages. It also keeps a counter in memory, so a reset counter reveals that the process
+/// was replaced.
 ///
-/// Like every session, it runs as a separate process. It uses one virtual thread for each of at most `MAX_CONNECTIONS`
-/// connections.
+/// Like every session, the app runs as a separate process. It accepts up to `MAX_CONNECTIONS` connections and serves
+/// each on a virtual thread.
 public final class Hello {
     static final int MAX_CONNECTIONS = 256;
 

@@ -48,7 +48,8 @@ final class ShinyProxyApps {
     private static final String EXPRESSION_OF_USER =
             "#\\{\\s*proxy\\.(userId|getRuntimeValue\\(['\"]SHINYPROXY_USERNAME['\"]\\))\\s*}";
     private static final Pattern SECRET_VALUE = Pattern.compile("(?i).*://[^/\\s]*:[^/\\s]*@.*|.*password=.*");
-    /// Matches a commented-out setting, which would be meaningless in the new file.
+    /// Matches a commented-out ShinyProxy setting. Such a comment would be meaningless in the generated settings
+    /// file.
     private static final Pattern OLD_SETTING = Pattern.compile("#+\\s*(- )?\\s*[\\w.-]+:(\\s.*)?");
     private static final long MIN_MEMORY = 16L << 20;
 
@@ -102,7 +103,8 @@ final class ShinyProxyApps {
             Map.entry("track-app-url", NOT_NEEDED),
             Map.entry("cache-headers-mode", NOT_NEEDED));
 
-    /// ShinyProxy's default number of sessions of one app per user. Source: shinyproxy, `ShinyProxySpecProvider`.
+    /// ShinyProxy's default limit on how many sessions of one app a user can run. Source: shinyproxy,
+    /// `ShinyProxySpecProvider`.
     static final String DEFAULT_MAX_INSTANCES = "1";
 
     /// The global ShinyProxy settings that apply unless an app overrides them.
@@ -141,11 +143,11 @@ final class ShinyProxyApps {
     static Optional<String> group(String name) {
         String group = name.toLowerCase(Locale.ROOT);
         if (!group.matches("[a-z0-9_][a-z0-9_.@-]{0,63}")) return Optional.empty();
-        // Rename a group called "admin", because that name gave no administrator rights in ShinyProxy.
+        // Rename a group called "admin". That name grants administrator rights in Carrel, but did not in ShinyProxy.
         return Optional.of(group.equals(ADMIN) ? RENAMED_ADMIN_GROUP : group);
     }
 
-    /// Returns the ShinyProxy name of a group that `group` converted.
+    /// Converts a Carrel group name back to its ShinyProxy name.
     static String originalGroupName(String group) {
         return group.equals(RENAMED_ADMIN_GROUP) ? ADMIN : group;
     }
@@ -228,8 +230,8 @@ final class ShinyProxyApps {
         yaml.value("image", ContainerReader.PLACEHOLDER_PREFIX + id);
     }
 
-    /// Returns the comment lines directly above the position, unless they contain a commented-out setting or a
-    /// secret.
+    /// Returns the comment lines directly above `where` in the imported file. If any of those lines contains a
+    /// commented-out setting or a secret, the result is empty.
     private List<String> comments(SourcePosition where) {
         List<String> comments = new ArrayList<>();
         for (int line = where.line() - 2; line >= 0 && line < lines.size(); line--) {
@@ -241,7 +243,7 @@ final class ShinyProxyApps {
         return comments;
     }
 
-    /// Writes the `writeContainer` section.
+    /// Writes the app's `container` section.
     /// @return whether the container has a per-user volume
     private boolean writeContainer(YamlWriter yaml, SpringSection spec) {
         Map<String, String> more = new LinkedHashMap<>();
@@ -439,8 +441,8 @@ final class ShinyProxyApps {
                 || SECRET_VALUE.matcher(value).matches();
     }
 
-    /// Writes the resource and session limits. A ShinyProxy memory limit reserved no memory, so it does not become
-    /// a reservation, and as many sessions can start as before.
+    /// Writes the app's resource and session limits. In ShinyProxy, a memory limit reserves no memory. The import
+    /// does not turn the limit into a reservation either, because fewer sessions could then start.
     private void writeLimits(YamlWriter yaml, SpringSection spec, boolean open) {
         SourcePosition limitAt =
                 spec.where(spec.has("container-memory-limit") ? "container-memory-limit" : "container-memory");
@@ -505,7 +507,8 @@ final class ShinyProxyApps {
                 : Optional.empty();
     }
 
-    /// Keeps only a number from 1 to 999. ShinyProxy uses -1 for "unlimited".
+    /// Returns `number` if it is from 1 to 999, and otherwise empty. This also drops -1, which means "unlimited" in
+    /// ShinyProxy.
     private static Optional<String> positiveNumber(Optional<String> number) {
         return number.filter(text -> text.matches("[1-9]\\d{0,2}"));
     }
@@ -529,7 +532,7 @@ final class ShinyProxyApps {
                 .ifPresent(wait -> yaml.value("start-timeout", Quantities.format(wait)));
     }
 
-    /// Converts text, which may contain HTML in ShinyProxy, to one line of plain text and truncates it.
+    /// Converts text to one line of at most `maxLength` characters. Removes HTML tags, which ShinyProxy allows.
     static String toPlainLine(String text, int maxLength) {
         String plain = text.replaceAll("<[^>]*>", " ").replaceAll("\\s+", " ").strip();
         return plain.length() <= maxLength ? plain : plain.substring(0, maxLength - 1) + "…";

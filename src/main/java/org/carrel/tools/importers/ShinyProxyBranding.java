@@ -30,8 +30,8 @@ record ShinyProxyBranding(Optional<String> title, Map<String, String> groups) {
                 .ifPresent(name -> yaml.map("portal", Map.of("name", name)));
     }
 
-    /// Returns the category for an app's template group. An undefined group has no category, as it had no heading
-    /// in ShinyProxy.
+    /// Returns the portal category for an app's `template-group`. If `proxy.template-groups` does not define the
+    /// group, the result is empty, because ShinyProxy shows no heading for such a group.
     Optional<String> category(String group) {
         return Optional.ofNullable(groups.get(group))
                 .map(name -> ShinyProxyApps.toPlainLine(name, App.MAX_CATEGORY_LENGTH))

@@ -29,9 +29,9 @@ import org.carrel.domain.user.UserId;
 /// the app. Source: the `proxy.*` and `server.*` settings of openanalytics/shinyproxy and containerproxy.
 public final class ShinyProxyImporter {
     private static final String DEFAULT_PORT = "8080";
-    /// The authentication method for users who are listed in the file itself.
+    /// The authentication method for users who are listed in `application.yml`.
     private static final String SIMPLE_AUTHENTICATION = "simple";
-    /// The authentication method that requires no sign-in, which is ShinyProxy's default. Source: containerproxy,
+    /// ShinyProxy's default authentication method, which requires no sign-in. Source: containerproxy,
     /// `AuthenticationBackendFactory`.
     private static final String NO_AUTHENTICATION = "none";
 
@@ -202,7 +202,7 @@ public final class ShinyProxyImporter {
         return new SettingsTree.Fields(old.where(), values, positions);
     }
 
-    /// Writes the listener settings. Unlike ShinyProxy, the result listens only on loopback, because serving plain
+    /// Writes the listener settings. Unlike ShinyProxy, Carrel will listen only on loopback, because serving plain
     /// HTTP to the network must be an explicit decision.
     private void writeListener(YamlWriter yaml, SpringSection proxy, SpringSection server) {
         SourcePosition port = proxy.where("port");
@@ -291,8 +291,8 @@ public final class ShinyProxyImporter {
                 docker.text("default-container-network"));
     }
 
-    /// Reads the users. If another authentication method is configured, the users are skipped: they are left over
-    /// from ShinyProxy's demo, and could not sign in.
+    /// Reads the users in `proxy.users`. If the authentication method is not `simple`, the result is empty. In that
+    /// case, the listed users are left over from ShinyProxy's demo and could not sign in to ShinyProxy.
     private List<Person> people(SpringSection proxy, String signIn, Set<String> adminGroups) {
         Set<String> adminUsers = new HashSet<>(proxy.texts("admin-users"));
         List<Person> people = new ArrayList<>();

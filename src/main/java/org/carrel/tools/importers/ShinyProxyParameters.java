@@ -22,16 +22,20 @@ import org.carrel.domain.app.Choice;
 import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.Container;
 
-/// Converts the `parameters` of a ShinyProxy app to Carrel's `choices`. ShinyProxy's settings refer to parameters
-/// through expressions. These are evaluated for each value, and the results become the settings of the corresponding
-/// option. Source: ShinyProxy documentation, "App Parameters".
+/// Converts the `parameters` of a ShinyProxy app to Carrel's `choices`. Each parameter becomes a choice, and each of
+/// its values becomes an option.
+///
+/// A ShinyProxy setting, such as `container-image`, can refer to a parameter through an expression. To find an option's
+/// settings, this class replaces such expressions with the option's value. Source: ShinyProxy documentation, "App
+/// Parameters".
 final class ShinyProxyParameters {
     private static final Pattern PARAMETER_EXPRESSION = Pattern.compile("#\\{\\s*proxy\\.getRuntimeObject\\(['\"]"
             + "SHINYPROXY_PARAMETERS['\"]\\)\\.getValue\\(['\"]([^'\"]+)['\"]\\)\\s*}");
     private static final String ENV_PREFIX = "env ";
 
     /// @param value the text that is substituted into the ShinyProxy app's settings
-    /// @param groups the groups that may select the value; everybody may if both `groups` and `users` are empty
+    /// @param groups the groups that may select the value. If `groups` and `users` are both empty, every user may
+    ///     select it
     private record Value(String value, String title, Set<String> groups, Set<String> users) {
         boolean isUnrestricted() {
             return groups.isEmpty() && users.isEmpty();
@@ -43,7 +47,7 @@ final class ShinyProxyParameters {
         }
     }
 
-    /// @param values the values, of which the first is available to all users
+    /// @param values the values that users can select. The first value is available to all users
     private record Parameter(String id, String name, String title, List<Value> values) {}
 
     private final List<Parameter> parameters = new ArrayList<>();
@@ -96,7 +100,8 @@ final class ShinyProxyParameters {
                             + " setting, the first option must be available to all users");
     }
 
-    /// Returns the allowed values, keyed by parameter ID and then by value, in file order.
+    /// Returns the values that the app's `value-sets` allow, keyed by parameter ID and then by the value's text.
+    /// Each parameter's values are in file order.
     private Map<String, Map<String, Value>> allowed(List<SpringSection> sets, List<SpringSection> definitions) {
         Map<String, Map<String, Value>> allowed = new HashMap<>();
         if (sets.size() > 1 && definitions.size() > 1)
@@ -177,8 +182,8 @@ final class ShinyProxyParameters {
         if (!environment.isEmpty()) yaml.map("env", environment);
     }
 
-    /// Returns the settings that an option can change, under Carrel's keys. Environment variables have the prefix
-    /// `env `.
+    /// Evaluates the app's image, memory, CPU and environment settings with the `chosen` parameter values. The
+    /// result uses Carrel's settings keys. An environment variable has a key of the form `env NAME`.
     private Map<String, String> settings(SpringSection spec, Map<String, String> chosen) {
         // Discard the notes, because the same problems are already reported for the app itself.
         SpringSection with = spec.with(text -> substitute(text, chosen), new Notes(""));

@@ -37,7 +37,7 @@ record ShinyProxySignIn(String kind, SpringSection section, SourcePosition where
     private static final Pattern USERNAME_ATTRIBUTE = Pattern.compile("([A-Za-z][A-Za-z0-9-]*)=\\{0}");
 
     /// @param authentication the value of `proxy.authentication`
-    /// @return empty if another authentication method is used or the provider's URL is missing
+    /// @return empty if the method is neither `openid` nor `ldap`, or if the identity provider's URL is missing
     static Optional<ShinyProxySignIn> of(String authentication, SpringSection proxy, Notes notes) {
         if (!authentication.equals(OPENID) && !authentication.equals(LDAP)) return Optional.empty();
         SourcePosition where = proxy.where(authentication);
@@ -124,7 +124,8 @@ record ShinyProxySignIn(String kind, SpringSection section, SourcePosition where
         if (section.skip(key, note)) yaml.value(fileKey, file);
     }
 
-    /// Writes the group mapping in lower case, because group names are case-insensitive in ShinyProxy too.
+    /// Writes the mapping between Carrel's groups and the identity provider's groups. The names are in lower case,
+    /// because ShinyProxy ignores the case of group names.
     private static void writeGroups(YamlWriter yaml, Set<String> groups, Set<String> adminGroups) {
         if (groups.isEmpty() && adminGroups.isEmpty()) return;
         yaml.open("groups");

@@ -26,8 +26,8 @@ final class ShinyServerAdvice {
     private static final String SIGN_IN =
             "was not imported. Add users with `carrel user add NAME`, or set up sign-in.providers";
 
-    /// The directives that need no general note, because they are imported, get a note during conversion, or do not
-    /// matter.
+    /// The directives for which this class has no note. Each of them is imported, is irrelevant to Carrel, or gets
+    /// its note from the code that converts it.
     private static final Set<String> HANDLED = Set.of(
             "server",
             "location",

@@ -26,15 +26,17 @@ import org.carrel.domain.app.Visitors;
 import org.carrel.domain.user.UserId;
 import org.carrel.tools.importers.ShinyServerParser.Directive;
 
-/// Converts the apps of a `shiny-server.conf` file to Carrel settings. Locations are matched in order, nested locations
-/// first, and the first match serves a URL. Source: rstudio/shiny-server, `lib/router/config-router.js`.
+/// Converts the apps of a `shiny-server.conf` file to Carrel settings.
+///
+/// If several `location` blocks match a URL, Shiny Server uses the first. It tries the blocks in file order, and tries
+/// a nested block before its parent. Source: rstudio/shiny-server, `lib/router/config-router.js`.
 final class ShinyServerApps {
     private static final int DEFAULT_SEATS = 100;
     private static final int DEFAULT_START_SECONDS = 60;
     private static final int MAX_START_SECONDS = 3600;
     private static final int MAX_SESSIONS = 100_000;
-    /// The idle timeout for anonymous visitors. Shiny Server never stopped the session of an open page, but a limit
-    /// is needed because browsers without JavaScript never report that a page was closed.
+    /// The idle timeout for anonymous visitors. Shiny Server keeps a session for as long as its page is open.
+    /// Carrel needs a timeout, because a browser without JavaScript never reports that the page was closed.
     private static final String VISITOR_IDLE_TIMEOUT = "1d";
 
     /// Identifies an imported app, so that duplicates are skipped.
@@ -153,7 +155,8 @@ final class ShinyServerApps {
         yaml.close();
     }
 
-    /// Writes the number of users per R process, and the total number of users if the file limits it.
+    /// Writes the maximum number of users per R process. If `shiny-server.conf` limits the app's total number of
+    /// users, also writes that limit.
     private void writeCapacity(ShinyServerScope scope, boolean open) {
         Optional<Directive> directive = scope.find("simple_scheduler", "utilization_scheduler");
         int each = number(directive, 0, DEFAULT_SEATS);
@@ -191,7 +194,8 @@ final class ShinyServerApps {
             yaml.value("resume-window", "never");
     }
 
-    /// Returns whether users must sign in. An `auth_…` directive alone only defines how they can sign in.
+    /// Returns whether users must sign in, which is the effect of `required_user` or `required_group`. An `auth_…`
+    /// directive alone only selects the sign-in method.
     private static boolean requiresSignIn(ShinyServerScope scope) {
         if (scope.findOwn("auth_none").isPresent()) return false;
         return scope.findOwn("required_user", "required_group").isPresent()

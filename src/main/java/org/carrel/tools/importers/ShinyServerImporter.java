@@ -21,13 +21,14 @@ import org.carrel.tools.importers.ShinyServerParser.SyntaxException;
 
 /// Converts a `shiny-server.conf` file of Shiny Server Open Source or Professional to Carrel settings.
 ///
-/// As in Shiny Server, apps are open to anonymous visitors by default, and their users share one R process. For a
-/// `site_dir`, the apps that it currently contains are imported. Source: rstudio/shiny-server,
-/// `config/shiny-server-rules.config` and `lib/router`.
+/// The result keeps two defaults of Shiny Server: apps are open to anonymous visitors, and the users of an app share
+/// one R process. A `site_dir` is converted to a list of the apps that it contains at the time of the import. Source:
+/// rstudio/shiny-server, `config/shiny-server-rules.config` and `lib/router`.
 public final class ShinyServerImporter {
     private static final String DEFAULT_PORT = "3838";
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1");
-    /// The blocks in which each of these directives is allowed. An empty string means the top level.
+    /// Maps a directive's name to the blocks in which the directive may appear. An empty string means the top
+    /// level.
     private static final Map<String, Set<String>> ALLOWED_BLOCKS = Map.of(
             "server", Set.of(""),
             "listen", Set.of("server"),
@@ -60,7 +61,8 @@ public final class ShinyServerImporter {
         }
     }
 
-    /// Checks that each directive is in an allowed block, which detects missing and extra braces.
+    /// Checks that each directive is in a block that allows it. A misplaced directive points to a missing or extra
+    /// brace.
     private static void checkNesting(List<Directive> all, String section) throws SyntaxException {
         for (Directive directive : all) {
             Set<String> allowedBlocks = ALLOWED_BLOCKS.getOrDefault(directive.name(), Set.of(section));
@@ -133,9 +135,9 @@ public final class ShinyServerImporter {
         yaml.close();
     }
 
-    /// Adds a note if Shiny Server listened on more than loopback. In Carrel, serving plain HTTP to the network
-    /// must be an explicit decision.
-    /// @return the port
+    /// Returns the port of a `listen` directive. If the directive's address is not a loopback address, adds a note
+    /// that Carrel will listen only on loopback. In Carrel, serving plain HTTP to the network must be an explicit
+    /// decision.
     private String listen(Directive directive) {
         String port = directive.first();
         String address =

@@ -14,7 +14,8 @@ final class ShinyServerParser {
     private static final int MAX_DEPTH = 12;
     private static final String SPECIAL_CHARACTERS = "{};#'\"";
     private static final Set<String> SECTIONS = Set.of("server", "location", "application", "admin");
-    /// stands for bytes that are no letter, see [org.carrel.base.file.TextFile#readPlain]
+    /// The character that replaces invalid UTF-8 bytes when [org.carrel.base.file.TextFile#readLeniently] reads a
+    /// file.
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     /// @param line the line on which the directive starts, counted from 1
@@ -61,8 +62,8 @@ final class ShinyServerParser {
         this.names = names;
     }
 
-    /// @param names the names of the known directives; such a name on a later line is never treated as an argument
-    ///     of the previous directive
+    /// @param names the names of the known directives. If a directive spans several lines, a known name after the
+    ///     first line indicates a missing `;` and is not read as an argument
     static List<Directive> parse(String text, Set<String> names) throws SyntaxException {
         return new ShinyServerParser(text, names).section(Optional.empty(), 0);
     }

@@ -32,16 +32,16 @@ record ShinyServerScope(Directive self, Optional<ShinyServerScope> parent) {
         return self.inner().stream().anyMatch(it -> CONTENT_DIRECTIVES.contains(it.name()));
     }
 
-    /// Returns whether this is a location that neither defines nor inherits content. Shiny Server rejects such a
-    /// location.
+    /// Returns whether this is a `location` block with nothing to serve. Such a block has no nested location, and
+    /// neither contains nor inherits a directive such as `app_dir`. Shiny Server rejects it.
     boolean isEmptyLocation() {
         return self.is("location")
                 && self.inner().stream().noneMatch(it -> it.is("location"))
                 && CONTENT_DIRECTIVES.stream().allMatch(name -> find(name).isEmpty());
     }
 
-    /// Returns the innermost nested location that matches the address and has no content of its own, or this scope
-    /// if there is none.
+    /// Returns the innermost nested `location` block that matches the URL path `address`. Blocks that have their
+    /// own content directive, such as `app_dir`, are skipped. If no block matches, returns this scope.
     ShinyServerScope scopeFor(String address) {
         for (Directive inner : self.inner()) {
             ShinyServerScope scope = child(inner);

@@ -10,15 +10,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// The apps found in a `site_dir` of Shiny Server. An app's URL follows from its directory, and its subdirectories are
-/// not searched for further apps. Source: rstudio/shiny-server, `lib/router/directory-router.js`.
+/// The apps found in a `site_dir` of Shiny Server. An app's directory determines the app's URL. The scan does not look
+/// for further apps inside an app's directory. Source: rstudio/shiny-server, `lib/router/directory-router.js`.
 /// @param apps the apps' directories
 /// @param skipped the directories that were not scanned because they are unreadable, too deeply nested or too numerous
 record ShinyServerSite(List<Path> apps, List<Path> skipped) {
     private static final int MAX_DEPTH = 5;
     private static final int MAX_DIRECTORIES = 10_000;
 
-    /// The type of app that Shiny Server runs for a directory. The first matching type is used.
+    /// The type of app that Shiny Server runs for a directory. If the directory's files match several types, Shiny
+    /// Server uses only the first match.
     enum Program {
         SHINY,
         PYTHON,

@@ -19,7 +19,8 @@ import org.carrel.cli.conversion.ImportResult.Notes;
 /// by key, and lists are replaced as a whole. A document with `on-profile` applies only to the profiles that it names.
 /// Source: Spring Boot, "Externalized Configuration".
 final class SpringDocuments {
-    /// The maximum number of section merges, which YAML aliases could otherwise make unbounded.
+    /// The maximum number of times that two sections are merged. Without a limit, YAML aliases could cause an
+    /// unbounded number of merges.
     private static final int MAX_MERGES = 20_000;
 
     private final Set<String> profiles = new LinkedHashSet<>();

@@ -9,7 +9,10 @@ import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTree.Text;
 
 /// Resolves the placeholders `${name}` and `${name:default}` in a Spring configuration, using only values from the same
-/// file. Names that look like secrets are never resolved, because other people can read the generated settings.
+/// file.
+///
+/// If a placeholder's name suggests a secret, the placeholder stays unresolved. Otherwise, the secret would end up in
+/// the generated settings file, which other people can read.
 final class SpringPlaceholders {
     static final Pattern SECRET =
             Pattern.compile("(?i).*(SECRET|PASSW|PASS$|PASS_|PWD|TOKEN|API[_-]?KEY|CREDENTIAL).*");

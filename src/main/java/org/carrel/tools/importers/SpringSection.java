@@ -55,7 +55,8 @@ final class SpringSection {
         return where;
     }
 
-    /// Returns the position of a key that has not been consumed yet, or otherwise the position of the section.
+    /// Returns the key's position in the file. If the key is missing or was already read, returns the section's
+    /// position.
     SourcePosition where(String key) {
         Entry entry = entries.get(normalizeKey(key));
         return entry == null ? where : entry.where();
@@ -90,13 +91,15 @@ final class SpringSection {
         return sections;
     }
 
-    /// Returns a fully resolved value. If only Spring could evaluate the value, adds a note and returns empty.
+    /// Returns the key's value with all placeholders resolved. If only Spring could evaluate the value, adds a note
+    /// and returns empty.
     Optional<String> text(String key) {
         SourcePosition at = where(key);
         return rawText(key).flatMap(text -> ifResolved(key, at, text.value()));
     }
 
-    /// Returns a value with its placeholders resolved as far as the file allows. Expressions may remain.
+    /// Returns the key's value, in which the placeholders that the file defines are resolved. Other `${…}`
+    /// placeholders and `#{…}` expressions may remain.
     Optional<Text> rawText(String key) {
         return take(key)
                 .flatMap(value -> value instanceof Text text && !text.isNull()
@@ -120,7 +123,7 @@ final class SpringSection {
                 .toList();
     }
 
-    /// Returns the items of a list or a comma-separated string. Expressions may remain in the items.
+    /// Returns the items of a list or a comma-separated string. The items may still contain `#{…}` expressions.
     List<Text> rawTexts(String key) {
         List<Text> texts = new ArrayList<>();
         switch (take(key).orElse(null)) {
@@ -138,7 +141,8 @@ final class SpringSection {
         return texts;
     }
 
-    /// Returns the values of a subsection and their positions, keyed by their names as written.
+    /// Returns the text values in the subsection `key`, by name. The names keep the spelling that they have in the
+    /// file.
     Map<String, Text> namedTexts(String key) {
         Map<String, Text> named = new LinkedHashMap<>();
         if (take(key).orElse(null) instanceof Fields fields)
@@ -161,7 +165,7 @@ final class SpringSection {
         return Optional.empty();
     }
 
-    /// Returns the lists in a subsection whose keys are user-defined names.
+    /// Reads the subsection `key` as a map from user-defined names to lists.
     Map<String, List<String>> namedLists(String key) {
         Map<String, List<String>> lists = new LinkedHashMap<>();
         if (take(key).orElse(null) instanceof Fields fields)
@@ -197,14 +201,14 @@ final class SpringSection {
         };
     }
 
-    /// Removes the key if it has its default value, so that the key produces no note.
+    /// Removes the key if it has its default value, so that `reportUnread` adds no note for it.
     void dropIfDefault(String key, String defaultValue) {
         Entry entry = entries.get(normalizeKey(key));
         if (entry != null && entry.value() instanceof Text text && text.value().equals(defaultValue))
             entries.remove(normalizeKey(key));
     }
 
-    /// Adds a note for every key that was not consumed.
+    /// Adds a note for every key that has not been read.
     /// @param advice the note for each key; an empty string means that the key can be dropped without a note
     void reportUnread(Map<String, String> advice, String defaultAdvice) {
         Map<String, String> plain = new LinkedHashMap<>();

@@ -1,24 +1,23 @@
 package org.carrel.tools.simulator;
 
-/// An external event in a simulated cluster. Machines and gateways are identified by index, and times are in
-/// microseconds since the start.
+/// An external event in a simulated cluster. Machines and gateways are identified by index. Times are in microseconds
+/// since the simulation started.
 sealed interface ClusterInput {
     long at();
 
     /// A user requests a session.
-    /// @param user the user's number
-    /// @param app the app's number
-    /// @param gateway the gateway that receives the request
-    /// @param requestId the request ID
-    /// @param chosen the machine that the user selected, or -1
+    /// @param user the index of the user
+    /// @param app the index of the app
+    /// @param gateway the index of the gateway that receives the request
+    /// @param chosen the index of the machine that the user selected, or -1 for none
     record Start(long at, int user, int app, int gateway, String requestId, int chosen) implements ClusterInput {}
 
     record Cancel(long at, String requestId) implements ClusterInput {}
 
-    /// The user chooses to start on another node, if the request is waiting for an unreachable node.
+    /// If the request is waiting for an unreachable node, the user chooses to start the session on another node.
     record Elsewhere(long at, String requestId) implements ClusterInput {}
 
-    /// The user closes the page, so the ticket is no longer renewed.
+    /// The user closes the page, so the browser stops renewing the pending session request.
     record Leave(long at, String requestId) implements ClusterInput {}
 
     /// The agent process crashes and restarts after `down`. Its workloads keep running.

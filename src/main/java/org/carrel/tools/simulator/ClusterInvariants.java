@@ -20,16 +20,17 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState.Reserved;
 
-/// Checks a simulated cluster's invariants against the true time and state, independently of the code under test.
+/// Checks the invariants of a simulated cluster. The checks use the simulator's own clock and state, so they do not
+/// depend on the code under test.
 ///
 /// | Rule | Invariant |
 /// |---|---|
 /// | P1 | A node's live sessions fit its capacity. |
-/// | P2 | A key has at most one live session per node. |
-/// | P3 | A request is granted at most one session, however often it is delivered. |
+/// | P2 | A session key has at most one live session per node. |
+/// | P3 | A request is granted at most one session, however often the request is delivered. |
 /// | P4 | No reservation outlives its timeout. |
 /// | P5 | A restarted agent adopts all running workloads. |
-/// | P7 | A key has one live session in the cluster, except after an outage or at the user's request. |
+/// | P7 | A session key has one live session in the cluster, except after an outage or at the user's request. |
 /// | P7 | A gateway that knows of a session starts no duplicate, except at the user's request. |
 /// | P7 | The guarantees in `FencingInvariants` always hold. |
 /// | P8 | Users receive only their own sessions. |
@@ -45,8 +46,8 @@ final class ClusterInvariants {
     private static final long STABLE = 5 * SECOND;
     private static final long TICK = 1 * SECOND;
     private static final long PROPAGATION_TIME = 2 * SECOND;
-    /// An upper bound on the time between checking which node holds a key and the last reservation based on that
-    /// check.
+    /// How long a gateway may act on an old lookup. The gateway first looks up which node holds a session key, and
+    /// then sends any reservations within this time.
     private static final long MAX_DECISION_AGE = 4 * SECOND;
     private static final long MAX_UNUSED_TIME = 1_250_000;
 
@@ -71,7 +72,8 @@ final class ClusterInvariants {
         return world.scheduler.now() - lastFaultAt;
     }
 
-    /// Records a change in which sessions a machine accepts. Gateways learn of the change at different times.
+    /// Records the time of a change, such as a drain, that affects which sessions a machine accepts. Gateways learn
+    /// of the change at different times.
     void changed() {
         changed = world.scheduler.now();
     }
@@ -147,8 +149,8 @@ final class ClusterInvariants {
             fail("P3", request + " was granted two sessions: first " + before + ", then " + session.id());
     }
 
-    /// Checks that a gateway does not reserve a duplicate of a session that it knows about, even if that session's
-    /// node is unreachable.
+    /// Fails if a gateway reserved a session although it knew of a running session with the same key. The rule
+    /// applies even if the running session is on an unreachable node.
     private void checkNoKnownDuplicate(SimulatedAgent agent, PlacementCall.Reserve reserve) {
         if (world.users.elsewhere.containsKey(reserve.key())) return;
         for (SimulatedGateway gateway : world.gateways)
@@ -245,7 +247,8 @@ final class ClusterInvariants {
                 == world.hosts.stream().filter(host -> host.present).count();
     }
 
-    /// Checks that all requests have settled after the final period without faults.
+    /// Checks that every request has finished or is queued for capacity. Runs at the end of the simulation, after a
+    /// period without faults.
     void checkFinalState() {
         for (SimulatedGateway gateway : world.gateways)
             for (SimulatedStartRequest click : gateway.clicks())

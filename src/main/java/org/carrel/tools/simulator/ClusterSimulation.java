@@ -55,7 +55,8 @@ final class ClusterSimulation extends Simulation {
                 () -> String.format("%12.6f %-14s %s %d %s", scheduler.now() / 1e6, what, where, number, detail));
     }
 
-    /// Returns a deterministic random number for one aspect of a session.
+    /// Returns a deterministic random number below `bound` for the session.
+    /// @param what distinguishes the purposes for which one session needs random numbers
     long randomFor(Session session, int what, long bound) {
         return StatelessRandom.draw(
                 scenario.seed(),
@@ -65,8 +66,8 @@ final class ClusterSimulation extends Simulation {
                 bound);
     }
 
-    /// Returns the location of the session's files. With local homes, each user has a fixed home node, which
-    /// applies only to the app that keeps files.
+    /// Returns the location of the session's files. If the scenario uses local home directories and the app keeps
+    /// files, the location is the user's fixed home node. Otherwise, it is shared storage.
     HomeLocation homeOf(SessionKey key) {
         if (!scenario.setup().homes() || !SimulatedApps.keepsFiles(key.app())) return HomeLocation.SHARED;
         long lot = StatelessRandom.draw(scenario.seed(), key.owner().value().hashCode(), 0, 40, hosts.size());

@@ -12,11 +12,15 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 
-/// Checks the two guarantees that prevent duplicate sessions. They hold under all network faults, so they are checked
-/// even when cluster-wide uniqueness cannot be.
+/// Checks the two guarantees that prevent duplicate sessions:
 ///
-/// First, a node that has answered a query with a fencing token never starts that key's session under an older token.
-/// Second, a request with an unanswered reservation starts no session on another node, unless the user asks for it.
+/// - Each query about a session key carries a fencing token. After a node has answered the query, the node never starts
+///   a session for that key under an older token.
+/// - While one node has not answered a request's reservation, the request starts no session on a second node. Only the
+///   user can override this rule.
+///
+/// The guarantees hold under all network faults. They are therefore also checked during outages, when the check for one
+/// session per key in the cluster is suspended.
 final class FencingInvariants {
     private record Promise(SimulatedAgent by, long epoch, SessionKey key) {}
 
@@ -39,14 +43,14 @@ final class FencingInvariants {
         sentAt.putIfAbsent(reserve.token(), world.scheduler.now());
     }
 
-    /// Returns whether this placement sent the reservations with this token. Two gateways may receive the same
-    /// request.
+    /// Returns whether `click` sent the reservations that carry `token`. Compares placement IDs instead of request
+    /// IDs, because two gateways may receive the same request.
     boolean isReservedBy(SimulatedStartRequest click, FencingToken token) {
         return click.placementId.equals(placementIds.get(token));
     }
 
-    /// Returns the time since the first reservation with this token was sent. It exceeds the network delay if the
-    /// node was paused.
+    /// Returns the time since the first reservation with this token was sent. If the receiving node was paused,
+    /// this time exceeds the network delay.
     long timeInFlight(FencingToken token) {
         return world.scheduler.now() - sentAt.getOrDefault(token, world.scheduler.now());
     }

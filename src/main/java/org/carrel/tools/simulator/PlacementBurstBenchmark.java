@@ -14,12 +14,14 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.tools.simulator.Scenario.Machine;
 import org.carrel.tools.simulator.Scenario.NetworkConditions;
 
-/// Compares how well placement policies spread a burst of session starts. Within ten seconds, 300 users arrive at ten
-/// unequal machines, which end up 90% full. Each start uses one core for 2 s. Every tenth user clicks again within 0.4
-/// s at another gateway, which may create a duplicate session.
+/// Compares how evenly placement policies spread a burst of session starts.
 ///
-/// The policy "ours" runs Carrel's real placement code over a network with 0.2 to 8 ms of latency each way. The others
-/// are simple models of common policies, without message delays.
+/// Within ten seconds, 300 users request a session. The ten machines differ in size, and end up 90% full. Starting a
+/// session uses one core for 2 s. Every tenth user repeats the request at a second gateway within 0.4 s, which may
+/// create a duplicate session.
+///
+/// The policy "ours" runs Carrel's real placement code over a network with 0.2 to 8 ms of latency each way. The other
+/// policies are simple models of common approaches, without message delays.
 public final class PlacementBurstBenchmark {
     private static final int USERS = 300;
     private static final int GATEWAYS = 10;
@@ -134,7 +136,8 @@ public final class PlacementBurstBenchmark {
                         (gateway, gossiped, actual) -> leastLoaded(actual)));
     }
 
-    /// Returns random initial session counts, such that the machines are 90% full on average after the burst.
+    /// Returns a random number of existing sessions for each machine. Together with the sessions of the burst, they
+    /// fill the cluster to 90%.
     private int[] initialLoad() {
         int slots = Arrays.stream(CORES).sum() * SLOTS_PER_CORE;
         int[] filled = new int[CORES.length];
@@ -147,7 +150,8 @@ public final class PlacementBurstBenchmark {
         return filled;
     }
 
-    /// @param isCentralized whether a single decider knows all sessions, so that there are no duplicates
+    /// @param isCentralized whether one central scheduler knows all sessions. Such a scheduler never creates a
+    ///     duplicate session
     private Row runBaseline(
             String name,
             double[] clicks,

@@ -16,7 +16,7 @@ final class QueueInvariants {
     private static final long HEAD_START = 1_500_000;
     private static final long SERVED_WITHIN = 1_500_000;
 
-    /// Records that a later request was served first.
+    /// Records that a queued request was overtaken: the request `by` joined the queue later, but was served first.
     private record Overtaken(long at, String by) {}
 
     private final ClusterSimulation world;
@@ -85,8 +85,8 @@ final class QueueInvariants {
         return live < host.spec.slots() && memory <= host.spec.gib() * SimulatedHost.GIB;
     }
 
-    /// Checks that a request is served soon if an equivalent request that was queued much later has just been
-    /// served.
+    /// Checks that equivalent requests are served in queue order. If a much newer request overtakes an older one,
+    /// the older request must be served soon afterward.
     private void checkOrder(Map<SimulatedStartRequest, Long> now) {
         for (Map.Entry<SimulatedStartRequest, Long> served : waiting.entrySet()) {
             if (now.containsKey(served.getKey()) || !served.getKey().startedNewSession()) continue;
@@ -110,15 +110,16 @@ final class QueueInvariants {
         }
     }
 
-    /// Returns the time since which the request has been unserved. Starting a session serves all requests for its
-    /// key, even if it ends immediately.
+    /// Returns when the request's current wait began. When a session starts, all requests for the same session key
+    /// count as served, and their wait begins again. This applies even to a session that ends immediately.
     private long unservedSince(Map.Entry<SimulatedStartRequest, Long> waits) {
         return Math.max(
                 waits.getValue(),
                 lastStarted.getOrDefault(waits.getKey().wanted().key(), 0L));
     }
 
-    /// Returns when the request was first queued. A request that resumes at another gateway keeps its position.
+    /// Returns when the request was first queued at any gateway. A request that moves to a second gateway keeps its
+    /// position in the queue.
     private long firstWaited(SimulatedStartRequest click) {
         return world.users.queuedSince(click.input.requestId());
     }

@@ -25,9 +25,9 @@ record Scenario(
 
     /// @param slots the maximum number of sessions
     /// @param gib the memory for sessions, in GiB
-    /// @param starts the maximum number of concurrent starts
+    /// @param starts the maximum number of sessions that can be starting at once
     /// @param driftPpm the clock drift, in parts per million
-    /// @param late whether the machine joins after the simulation has started
+    /// @param late whether the machine joins the cluster partway through the simulation
     record Machine(int slots, int gib, int starts, int driftPpm, boolean late) {}
 
     /// The network faults that affect messages between machines.
@@ -42,7 +42,7 @@ record Scenario(
 
     /// The cluster's configuration.
     /// @param homes whether each user's files are stored on one machine
-    /// @param reservation how long a reservation may wait for its start, in seconds
+    /// @param reservation how long a reserved session may wait to be started, in seconds
     /// @param lasting whether every session starts successfully and never ends
     record Setup(boolean homes, int reservation, boolean lasting) {}
 
@@ -60,8 +60,8 @@ record Scenario(
         return new ClusterSimulation(this);
     }
 
-    /// Shrinks the scenario by removing ever smaller groups of inputs, as long as the same rule is violated (delta
-    /// debugging; Zeller and Hildebrandt, 2002).
+    /// Shrinks a failing scenario by removing groups of inputs, large groups first. A removal is kept only if the
+    /// scenario still violates `rule`. This is delta debugging (Zeller and Hildebrandt, 2002).
     @Override
     public Scenario shrink(Predicate<SimulationScenario> stillFails) {
         Scenario small = this;

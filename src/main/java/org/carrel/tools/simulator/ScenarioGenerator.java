@@ -9,7 +9,8 @@ import org.carrel.tools.simulator.Scenario.NetworkConditions;
 import org.carrel.tools.simulator.Scenario.Setup;
 
 /// Generates cluster scenarios from seeds. Each seed enables only some kinds of fault (swarm testing; Groce et al.,
-/// 2012), because bugs that need a healthy network and a full cluster stay hidden if everything fails at once.
+/// 2012). Enabling all faults at once would hide some bugs, such as those that need a healthy network and a full
+/// cluster.
 final class ScenarioGenerator {
     static final int APPS = 2;
     static final long SECOND = 1_000_000;
@@ -66,8 +67,8 @@ final class ScenarioGenerator {
         };
     }
 
-    /// Returns the maximum message delay. A delay of 8 seconds outlasts the key lock under which the message was
-    /// sent.
+    /// Picks the maximum message delay, either 2 or 8 seconds. With 8 seconds, a message can arrive after the
+    /// sender's lock on the session key has expired.
     private long slowest() {
         return (random.nextBoolean() ? 2 : 8) * SECOND;
     }
@@ -145,8 +146,9 @@ final class ScenarioGenerator {
         }
     }
 
-    /// Adds a one-way partition and requests with worst-case timing. Some have responses in flight when the
-    /// partition starts. Others reach two gateways that by then disagree about the membership.
+    /// Adds a one-way network partition, and session requests with worst-case timing. Some requests come just
+    /// before the partition, so that their responses are in flight when it starts. Other requests come during the
+    /// partition, and go to two gateways that disagree about the cluster's membership.
     private void addPartitionRace(long at) {
         int machineMask = 1 + random.nextInt((1 << machines) - 2);
         inputs.add(new ClusterInput.Cut(at, machineMask, true, random.nextLong(6 * SECOND, 20 * SECOND)));
@@ -159,7 +161,7 @@ final class ScenarioGenerator {
         }
     }
 
-    /// Adds a request from a new user, and returns the user's number.
+    /// Adds a session request from a new user, and returns the user's numeric ID.
     private int newcomer(long at, int gateway) {
         int user = NEWCOMERS + requests;
         addRequest(at, user, gateway);

@@ -30,15 +30,16 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
 
-/// Runs one node's real `NodeState` and `KeyLock`. Like the real agent, it executes their effects, writes the journal
-/// and adopts sessions at startup. It makes no decisions itself.
+/// Simulates the agent of one node. The real `NodeState` and `KeyLock` make all decisions. Like the real agent, this
+/// class carries out those decisions, writes the journal, and adopts running sessions at startup.
 final class SimulatedAgent {
     private static final long TICK = 500_000;
     private static final long PUBLISH = 1_000_000;
     private static final long PUBLISH_CHANGE = 100_000;
 
-    /// The state that a node announces to all others.
-    /// @param number a sequence number that increases within an epoch
+    /// The state that a node announces to all other nodes.
+    /// @param number the announcement's sequence number within `epoch`. Each restart of the agent begins a new
+    ///     epoch
     record Facts(
             int machine,
             long epoch,
@@ -146,8 +147,8 @@ final class SimulatedAgent {
         return answer;
     }
 
-    /// Handles a reservation for a removed app. Like the real agent, it reports a session that was granted before
-    /// the removal.
+    /// Handles a reservation for an app that was removed from this node. If a session with the same key was granted
+    /// before the removal, the answer reports that session. The real agent does the same.
     private NodeAnswer reserveMissingApp(AppId app, PlacementCall.Reserve reserve) {
         return state.sessions().stream()
                 .filter(session ->
@@ -300,8 +301,8 @@ final class SimulatedAgent {
         return found;
     }
 
-    /// Determines an adopted session's state. As in the real agent, the running processes take precedence over the
-    /// journal.
+    /// Determines the state of a session after the agent has restarted. If the journal disagrees with the processes
+    /// that are running, the processes take precedence, as in the real agent.
     private SessionState adoptedState(SimulatedHost.JournalEntry note) {
         if (note.endedAt().isPresent())
             return new SessionState.Ended(

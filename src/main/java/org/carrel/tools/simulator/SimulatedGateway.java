@@ -19,16 +19,17 @@ import org.carrel.domain.placement.PlacementState;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.tools.simulator.SimulatedAgent.Facts;
 
-/// Runs the placements of one simulated gateway. It builds `KnownNodes` from the nodes' announcements, and delivers
-/// calls and replies. It makes no decisions itself.
+/// Simulates one gateway as it places sessions on nodes. This class builds `KnownNodes` from the nodes' announcements,
+/// and delivers calls and replies. The real `PlacementState` makes all decisions.
 final class SimulatedGateway {
     private static final long POLL_INTERVAL = 200_000;
     private static final Duration SUSPECT = Duration.ofSeconds(3);
     private static final Duration UNREACHABLE = Duration.ofSeconds(6);
 
-    /// @param facts the latest announcement; empty if only the member's name is known
-    /// @param first when the member was first seen
-    /// @param last when the member's latest announcement arrived
+    /// What the gateway knows about one node of the cluster.
+    /// @param facts the node's latest announcement; empty if only the node's name is known
+    /// @param first when the gateway first learned of the node
+    /// @param last when the node's latest announcement arrived
     private record MemberInfo(Optional<Facts> facts, Instant first, Instant last) {}
 
     final int number;
@@ -36,8 +37,8 @@ final class SimulatedGateway {
     private final ClusterSimulation world;
     private final SimulatedHost host;
     private final Map<Integer, MemberInfo> members = new LinkedHashMap<>();
-    /// For each machine and session key, the true time since which this gateway has continuously known of the
-    /// session.
+    /// When this gateway learned of each session, by machine index and session key. The times are on the
+    /// simulator's clock. If a machine stops announcing a session, the entry is removed.
     private final Map<Integer, Map<SessionKey, Long>> knownSince = new LinkedHashMap<>();
     private final Map<String, SimulatedStartRequest> clicks = new LinkedHashMap<>();
     private KnownNodes knownNodes = new KnownNodes(List.of());
@@ -150,7 +151,7 @@ final class SimulatedGateway {
         });
     }
 
-    /// Sends all known announcements to a gateway that has just started.
+    /// Forwards the latest announcement of each node to a gateway that has just started.
     private void sendAllFacts(SimulatedGateway other) {
         for (MemberInfo known : members.values())
             known.facts()
@@ -158,7 +159,8 @@ final class SimulatedGateway {
                             world.network.send(host.number, other.host.number, () -> other.receiveForwarded(facts)));
     }
 
-    /// Receives an announcement that another gateway forwarded. It does not show that the node is reachable.
+    /// Receives a node's announcement that another gateway forwarded. A forwarded announcement does not prove that
+    /// the node is reachable.
     private void receiveForwarded(Facts facts) {
         process.receive(() -> {
             MemberInfo before = members.get(facts.machine());

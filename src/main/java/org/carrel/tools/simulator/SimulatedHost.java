@@ -86,7 +86,8 @@ final class SimulatedHost {
         return START_TIME.plusNanos(shown * 1000);
     }
 
-    /// Returns the time on a process's monotonic clock, which was set from the wall clock when the process started.
+    /// Returns the time on a process's monotonic clock. That clock begins at `atStart`, the wall clock time when
+    /// the process started.
     Instant monotonicClock(Instant atStart, long started, long now) {
         long passed = now - started;
         return atStart.plusNanos((passed + passed * spec.driftPpm() / 1_000_000) * 1000);

@@ -5,9 +5,10 @@ import java.util.List;
 import org.carrel.base.simulation.SimulationScheduler;
 import org.carrel.base.simulation.StatelessRandom;
 
-/// Delivers messages between machines, with the scenario's loss, duplication and delays. A message's fate depends only
-/// on the seed, its endpoints and its sequence number on that link. Removing one input from a scenario therefore
-/// changes little else.
+/// Delivers messages between machines, and loses, duplicates or delays them as the scenario specifies.
+///
+/// A message's fate depends only on the seed, the sender, the receiver, and the message's sequence number on that link.
+/// Messages on one link therefore do not affect other links, so removing one input from a scenario changes little else.
 final class SimulatedNetwork {
     private static final long LOCAL_DELAY = 50;
     private static final long MIN_DELAY = 200;

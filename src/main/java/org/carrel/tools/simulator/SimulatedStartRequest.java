@@ -16,7 +16,7 @@ final class SimulatedStartRequest {
     final String placementId;
     final SimulatedGateway gateway;
     final long at;
-    /// The true time at which the request was first queued, or -1 if it never was.
+    /// When the request was first queued, on the simulator's clock, or -1 if it never was.
     long queuedSince = -1;
     private final ClusterSimulation world;
     private final PlacementRequest wanted;

@@ -18,9 +18,10 @@ import org.carrel.domain.session.SessionKey;
 /// Simulates users who request sessions, click twice, cancel, close the page, and retry after a gateway crashes.
 final class SimulatedUsers {
     private final ClusterSimulation world;
-    /// For each session key, the true time at which the user last chose to start on another node.
+    /// For each session key, when the user last chose to stop waiting for an unreachable node and start the session
+    /// elsewhere. The times are on the simulator's clock.
     final Map<SessionKey, Long> elsewhere = new LinkedHashMap<>();
-    /// The time at which each canceled request was canceled.
+    /// The time of each cancellation, by request ID.
     final Map<String, Long> cancelled = new LinkedHashMap<>();
     final Set<String> left = new HashSet<>();
     /// The IDs of the requests that received each session.
@@ -93,7 +94,7 @@ final class SimulatedUsers {
                         () -> agent.submit(new NodeEvent.Stop(session.id(), new End.Stopped("its user")))));
     }
 
-    /// Retries a request at another gateway after its gateway has crashed.
+    /// Resends a request from a crashed gateway to the next gateway.
     void retryAfterCrash(SimulatedStartRequest click) {
         ClusterInput.Start input = click.input;
         if (!click.isOpen() || left.contains(input.requestId()) || cancelled.containsKey(input.requestId())) return;

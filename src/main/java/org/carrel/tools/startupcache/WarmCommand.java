@@ -53,11 +53,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Performs the training run for the AOT cache (JEP 514). It starts the same components as `carrel demo`, in a
-/// temporary directory and on a free loopback port. It then runs some commands and requests, and cleans up.
+/// Performs the training run that builds the JVM's ahead-of-time (AOT) cache (JEP 514). The run starts the same
+/// components as `carrel demo`, in a temporary directory and on a free loopback port. It then executes some commands
+/// and requests, and cleans up.
 ///
-/// The run uses a single UID and no root-only code. The privileged starter has its own cache and training run. Failures
-/// are only reported, because a partial cache is better than none.
+/// The run uses a single UID and executes no code that requires root. The privileged starter has its own cache and
+/// training run.
+///
+/// If the run fails, the command prints the error and still succeeds, because a partial cache is better than none.
 @Command(name = "warm", hidden = true)
 public final class WarmCommand implements Callable<Integer> {
     private static final String PASSWORD = "warming-up";
@@ -107,7 +110,8 @@ public final class WarmCommand implements Callable<Integer> {
         return 0;
     }
 
-    /// Loads the classes that every start as root needs, because the training run does not execute that code.
+    /// Loads the classes that Carrel needs when it starts as root. The training run never executes them, so they
+    /// would otherwise be missing from the AOT cache.
     private static void loadRootOnlyClasses() throws IOException {
         Path own = Path.of(WarmCommand.class
                 .getProtectionDomain()
@@ -131,8 +135,9 @@ public final class WarmCommand implements Callable<Integer> {
         }
     }
 
-    /// Warms up the JVM before a hot restart, so that the new process is not slow in its first minute. This starts
-    /// a server in a temporary directory, requests a few pages, and stops the server. Failures are harmless.
+    /// Warms up this JVM before it takes over in a hot restart, so that it is not slow in its first minute. The
+    /// method starts a server in a temporary directory, requests a few pages, and stops the server. Failures are
+    /// harmless.
     public static void warmUp(FeatureSet features) {
         try {
             Path directory = Files.createTempDirectory("cw", FileModes.PRIVATE_DIRECTORY);

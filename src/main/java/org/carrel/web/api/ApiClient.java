@@ -14,15 +14,16 @@ import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.http.client.StreamingRequestBody;
 import org.carrel.base.json.Json;
 
-/// A blocking, thread-safe client for the REST API. The paths are defined in `ApiProtocol`.
+/// A blocking, thread-safe client for the REST API. `ApiProtocol` defines the paths.
 ///
-/// Request methods throw `ApiException` if the server responds with an error, and another `IOException` if the server
-/// is unreachable or the connection fails.
+/// If the server responds with an error, the request methods throw `ApiException`. If the server is unreachable or the
+/// connection fails, they throw a different type of `IOException`.
 public final class ApiClient {
     private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STREAM_READ_TIMEOUT = Duration.ofSeconds(60);
-    /// The server processes a whole archive or class list before it responds.
+    /// The timeout for uploads. It is long because the server processes the whole archive or class list before
+    /// responding.
     private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(5);
 
     private final ServerAddress address;
@@ -58,8 +59,8 @@ public final class ApiClient {
         return address;
     }
 
-    /// Returns whether this client uses the node's local socket. On that socket, the caller is an administrator who
-    /// has no sessions.
+    /// Returns whether this client connects through the node's local socket. The server treats a caller on that
+    /// socket as an administrator who owns no sessions.
     public boolean isLocal() {
         return address instanceof ServerAddress.Local;
     }
@@ -165,7 +166,8 @@ public final class ApiClient {
         return new ApiException(exchange.status(), problem, exchange.header("Location"));
     }
 
-    /// Parses an error from the API for publishing clients, which has the form `{"code": 4, "error": "message"}`.
+    /// Parses an error of the form `{"code": 4, "error": "message"}`. The API that publishing clients use returns
+    /// errors in this form.
     private static Optional<Problem> parseConnectError(HttpExchange exchange, byte[] body) {
         try {
             return Optional.ofNullable(Json.readTree(body).path("error").textValue())

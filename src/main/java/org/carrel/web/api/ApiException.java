@@ -31,7 +31,8 @@ public final class ApiException extends IOException {
         return problem;
     }
 
-    /// Returns the origin of a redirect URL. The path is dropped, because it is specific to the request.
+    /// Returns the scheme, host and port of a redirect URL. The path is dropped, because it applies to only one
+    /// request.
     private static Optional<String> origin(String location) {
         Matcher found = ORIGIN.matcher(location);
         return found.lookingAt() ? Optional.of(found.group()) : Optional.empty();

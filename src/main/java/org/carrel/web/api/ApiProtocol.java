@@ -14,10 +14,11 @@ public final class ApiProtocol {
     public static final String HISTORY = ROOT + "/history";
     public static final String AUDIT = ROOT + "/audit";
     public static final String NODES = ROOT + "/nodes";
-    /// Lists the revoked nodes, from which no node accepts connections.
+    /// Lists the nodes whose cluster membership was revoked. The rest of the cluster refuses their connections.
     public static final String REVOKED_NODES = ROOT + "/shut-out";
     public static final String SERVICES = ROOT + "/services";
-    /// The homes feature serves this path. It is declared here because `carrel start` also uses it.
+    /// The path for home directories. The homes feature serves it, but the constant is declared here because
+    /// `carrel start` also needs it.
     public static final String HOMES = ROOT + "/homes";
     public static final String QUOTAS = ROOT + "/quotas";
     public static final String TIMELINE = ROOT + "/timeline";
@@ -37,9 +38,11 @@ public final class ApiProtocol {
     /// Changes the caller's own password.
     public static final String OWN_PASSWORD = ME + "/password";
     public static final String OWN_SIGN_OUTS = ME + "/sign-out-elsewhere";
-    /// Re-authenticates the caller with a password, which pages require before they change users or create tokens.
+    /// Re-authenticates the caller with a password. A portal page must do this before it changes users or creates
+    /// API tokens.
     public static final String CONFIRMATION = ROOT + "/confirmation";
-    /// The header in which a page sends the token that it received from `CONFIRMATION`.
+    /// The request header that proves re-authentication. Its value is the token that the `CONFIRMATION` endpoint
+    /// returned.
     public static final String CONFIRMATION_HEADER = "X-Carrel-Confirmation";
     public static final String USERS = ROOT + "/users";
     /// The header in which a page sends its CSRF token.

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A page of entries from the audit logs of all nodes.
 /// @param items the entries, newest first
-/// @param older the value of `before` for the next page; absent on the last page
-/// @param silent the nodes whose entries are missing, because they did not respond or their version does not support
-///     the query
+/// @param older the value to send in the query parameter `before` to get the next page; absent on the last page
+/// @param silent the nodes whose entries are missing. Each of them did not respond, or runs a Carrel version that does
+///     not support the query
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AuditInfo(
         List<AuditEntryInfo> items, @Nullable String older, List<String> silent) {

@@ -8,16 +8,17 @@ import org.jspecify.annotations.Nullable;
 /// @param name the name used in `StartRequest.choices` and in links such as `/app/rstudio?size=large`
 /// @param options the options that the caller may select; the first is the default
 public record ChoiceInfo(String name, String title, List<OptionInfo> options) {
-    /// One option of a choice.
+    /// One option of a choice. Only `/apps/{id}/choices` returns `room`, `place`, `expected`, `obstacle` and
+    /// `pricePerHour`.
     /// @param cpu the number of cores reserved for the session
     /// @param memoryBytes the memory reserved for the session
     /// @param gpus the number of GPUs dedicated to the session
-    /// @param room true if a session would start immediately. Only `/apps/{id}/choices` returns this and the
-    ///     following fields.
+    /// @param room true if a session would start immediately
     /// @param place the queue position if the session would have to wait; 1 is next
     /// @param expected the estimated wait, if known
-    /// @param obstacle the reason why a session cannot start now, and what to do about it
-    /// @param pricePerHour the price if all reserved resources are used; absent if no prices are configured
+    /// @param obstacle why a session cannot start now, and what to do about it
+    /// @param pricePerHour the price of a session that uses all its reserved resources; absent if no prices are
+    ///     configured
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record OptionInfo(
             String name,

@@ -11,8 +11,8 @@ import org.carrel.domain.membership.Island;
 import org.carrel.domain.membership.MembershipClaim;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON form of a `MembershipClaim`, which nodes exchange with each other.
-/// @param island the node's island; absent while the node is still looking for one
+/// The JSON form of a `MembershipClaim`, in which a node describes its cluster membership to other nodes.
+/// @param island the group of nodes that this node has joined; absent while the node is still looking for a group
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ClaimInfo(
         String node,
@@ -22,7 +22,7 @@ public record ClaimInfo(
         String run,
         String door,
         @Nullable IslandInfo island) {
-    /// The maximum size of a claim in JSON.
+    /// The maximum size of a `ClaimInfo` that is encoded as JSON.
     public static final int MAX_BYTES = 128 << 10;
 
     public record IslandInfo(String id, int reachable, String oldest, List<String> members) {}

@@ -4,7 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A user who signed in directly to RStudio on a node instead of through Carrel, as shown to administrators.
+/// What administrators see about a guest. A guest is a user who signed in directly to RStudio on a node, bypassing
+/// Carrel.
 /// @param account the user's system account
 /// @param cpuPercent the CPU usage of all processes that the user started, as a percentage of one core
 /// @param working whether R reports that it is computing

@@ -7,24 +7,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A node as the REST API presents it.
+///
+/// The *local* node is the one that handles the API request. All other nodes are *remote*, and their fields hold the
+/// values that they last reported. Only remote nodes have `address` and the heartbeat fields.
 /// @param state `up` or `draining`, and for remote nodes also `joining`, `suspect`, `unreachable` or `leaving`; more
 ///     values may be added
 /// @param roles `agent` runs sessions, and `gateway` serves users
 /// @param labels the labels that apps can require
 /// @param apps the apps that can be started on the node
-/// @param metadata the node's key-value metadata
-/// @param address the node's cluster membership address, as host:port. This field and the heartbeat fields are present
-///     only for remote nodes, whose other fields hold the last reported values.
-/// @param phi the failure detector's suspicion level, at most 100; absent if the responding node does not monitor the
-///     node
+/// @param address the node's cluster membership address, as host:port
+/// @param phi the failure detector's suspicion level, at most 100; absent if the local node does not monitor this node
 /// @param phiThreshold the suspicion level above which no new sessions are placed on the node
 /// @param lastHeartbeatMs the time since the last heartbeat
 /// @param heard the time of the node's last status report; absent if there has been none
-/// @param committedGpus the number of GPUs reserved for sessions; this field and `capacityGpus` are absent if the node
-///     has no GPUs
-/// @param warmSessions the number of unclaimed warm sessions. They yield to users, so they are excluded from `sessions`
-///     and from the committed resources. The next two fields give their resources.
-/// @param commit the abbreviated commit that the node's version was built from; absent if the node does not report it
+/// @param committedGpus the number of GPUs reserved for sessions. If the node has no GPUs, this field and
+///     `capacityGpus` are absent
+/// @param warmSessions the number of pre-started sessions that have no user yet. They give up their resources when
+///     users need them, so they do not count toward `sessions` or the `committed…` fields. `warmMemoryBytes` and
+///     `warmCpuMillis` report their resources
+/// @param commit the abbreviated commit that the node's Carrel version was built from; absent if the node does not
+///     report it
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeInfo(
         String name,

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// @param type `about:blank`, or `urn:carrel:` followed by a stable error code
 /// @param detail a message that explains the error and what to do
 /// @param request the request ID that appears in the log
-/// @param ticket the ticket of a queued caller, who must repeat the request with it within 60 seconds to stay in the
-///     queue
+/// @param ticket the ticket of a queued caller. To stay in the queue, the caller must repeat the request with this
+///     ticket within 60 seconds
 /// @param position the queue position; 1 is next
 /// @param expected the estimated remaining wait, if known
-/// @param instead if the caller has reached a session limit, the caller's sessions that could be stopped to make room
-/// @param again the time at which the limit resets
+/// @param instead the sessions that the caller could stop to get below a session limit
+/// @param again when the caller's exhausted quota resets
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Problem(
         String type,

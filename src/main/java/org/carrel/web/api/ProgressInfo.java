@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The progress of a session start, sent as the data of an event named `progress`.
+/// The progress of a starting session, sent as the data of an event named `progress`.
 /// @param stage `reserved | queued | fetching | starting | answering | ready | failed`
-/// @param ahead the number of starts that are ahead in the queue
-/// @param percent the download progress of the image or of the published app's files
-/// @param sentence the error message, if the start failed
-/// @param log the last lines of the session's log, if the start failed
+/// @param ahead the number of sessions that are queued to start before this one
+/// @param percent the download progress of the container image or of the published app's files
+/// @param sentence the error message, if the session failed to start
+/// @param log the last lines of the session's log, if the session failed to start
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ProgressInfo(
         String stage,

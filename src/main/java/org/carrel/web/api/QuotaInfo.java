@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A user's limits and current usage.
-/// @param limited whether one of the user's personal quotas is exhausted, so that the next start will be refused
-/// @param silent the nodes that did not report their usage; the actual usage may be higher
+/// @param limited whether the user has exhausted a personal quota and cannot start another session
+/// @param silent the nodes that did not report their usage. If there are any, the actual usage may be higher
 public record QuotaInfo(
         String user,
         boolean limited,
@@ -18,7 +18,7 @@ public record QuotaInfo(
 
     /// A limit on concurrent sessions.
     /// @param of the scope of the limit: `user`, `user-in-app`, `app` (all users of the app) or `group` (all
-    ///     members)
+    ///     members of the group)
     /// @param name the name of the app or group
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record LimitInfo(String of, @Nullable String name, int used, int most) {}
@@ -29,6 +29,7 @@ public record QuotaInfo(
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record BudgetInfo(@Nullable String app, long usedSeconds, long mostSeconds, Instant again) {}
 
-    /// An additional allowance from an administrator. The reported limits already include it.
+    /// Extra time or extra sessions that an administrator granted to the user. The limits in `QuotaInfo` already
+    /// include the grant.
     public record GrantInfo(String id, long seconds, int sessions, Instant until, String by) {}
 }

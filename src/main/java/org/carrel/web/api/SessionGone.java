@@ -1,4 +1,5 @@
 package org.carrel.web.api;
 
-/// The data of an event named `gone`, which is sent when a session is removed from the lists some time after it ended.
+/// The data of an event named `gone`. An ended session stays in the session lists for some time, and this event
+/// announces its removal.
 public record SessionGone(String id) {}

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A session as the REST API presents it. Absent fields are omitted.
+/// A session as the REST API presents it. Null fields are omitted.
 /// @param state `reserved | starting | ready | draining | ended`; clients must tolerate new values
-/// @param url an absolute URL if the session has its own origin, and otherwise a path
+/// @param url an absolute URL if the session has its own host name, and otherwise a path
 /// @param pid the PID of the session's main process
 /// @param cpuPercent the CPU usage as a percentage of one core
 /// @param memoryBytes the proportional set size
@@ -18,21 +18,20 @@ import org.jspecify.annotations.Nullable;
 /// @param verdict the result of the idle check: `keep | warn | stop`
 /// @param reason a sentence that explains why the session is kept, will be stopped, or has ended
 /// @param stopsAt when the session will be stopped if nothing changes
-/// @param stopsAnyway true if the session will be stopped at that time even if it is in use
-/// @param ahead the number of starts that are ahead in the queue, while the session is reserved
+/// @param stopsAnyway true if the session will be stopped at `stopsAt` even if it is in use
+/// @param ahead in the state `reserved`, the number of sessions that are queued to start before this one
 /// @param log the last log lines, if the session failed
-/// @param silentSince the time since which the session's node has been unreachable; the other fields date from that
-///     time
-/// @param successor the ID of a session with the same owner, app and name that was started while this session's node
-///     was unreachable
+/// @param silentSince when the session's node became unreachable. The other fields have not been updated since then
+/// @param successor the ID of the replacement that was started while this session's node was unreachable. The
+///     replacement has the same owner, app and name
 /// @param choices the selected options, if the app offers choices
 /// @param gpus the names of the GPUs that are dedicated to the session
-/// @param endedAt when the session was found to have ended
+/// @param endedAt when Carrel noticed that the session had ended
 /// @param appOwners the owners of a published app; only they and administrators can read the session's log
-/// @param ownerName the owner's real name, from a class list
-/// @param version the number of the published app's version that the session runs
+/// @param ownerName the real name of the session's owner, from a class list
+/// @param version the version of the published app that the session runs
 /// @param failed true if the session ended with an error, or has a `pageError`
-/// @param pageError the latest error that ended a page while the session kept running
+/// @param pageError the latest error that ended one browser page while the session kept running
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SessionInfo(
         String id,

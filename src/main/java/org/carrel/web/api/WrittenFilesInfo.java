@@ -5,18 +5,19 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The files that an app's ended sessions wrote to their working copies.
+/// The files that an app's ended sessions wrote to their working copies of the app's directory.
 /// @param unreachable the nodes whose reports are missing
-/// @param older       the value of `before` for the next page; absent on the last page
+/// @param older the value to send in the query parameter `before` to get the next page; absent on the last page
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record WrittenFilesInfo(
         List<Report> items,
         List<String> unreachable,
         @Nullable Instant older) {
+    /// The files that one session wrote.
     /// @param files at most 50 of the files
     /// @param count how many files the session wrote
-    /// @param kept  how many of them are in the archive
-    /// @param url   the path of the archive; absent if no file was kept
+    /// @param kept how many of the files were saved in an archive
+    /// @param url the download path of that archive; absent if no file was saved
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Report(
             String session,

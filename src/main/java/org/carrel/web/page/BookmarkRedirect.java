@@ -8,10 +8,11 @@ import org.carrel.domain.route.SafePath;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 
-/// Redirects a Shiny bookmark to the user's own session of the same app. A bookmark copied from the address bar
-/// contains the URL of one session, which may have ended or may belong to somebody else.
+/// Redirects a Shiny bookmark to the user's own session of the bookmarked app. A bookmark that was copied from the
+/// address bar points to one specific session. That session may have ended, or may belong to somebody else.
 record BookmarkRedirect(PortalLinks links, SessionLookup lookup) {
-    /// Returns the redirect for a request to the portal's `/handover`, if its target is a bookmark.
+    /// Handles a request to the portal's `/handover`. If the `next` parameter is a Shiny bookmark, returns a
+    /// redirect to the bookmarked app.
     Optional<Answer> ofHandover(Request request) throws InterruptedException {
         String id = request.parameters().getOrDefault("session", "");
         return SessionId.isWellFormed(id)

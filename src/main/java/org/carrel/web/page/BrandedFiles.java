@@ -16,8 +16,8 @@ import org.carrel.config.catalog.LiveBranding;
 import org.carrel.domain.portal.AccentColor;
 import org.carrel.domain.portal.AccentColor.Shades;
 
-/// Serves the static web files with the organization's branding applied: its accent color, its logo (also used as the
-/// favicon) and its list of languages. All other files are served unchanged.
+/// Serves the static web files, and applies the organization's branding to the files that it affects. The branding
+/// consists of an accent color, a logo and a list of languages. The logo is also the favicon.
 final class BrandedFiles {
     static final String LOGO = "logo";
     private static final String LANGUAGES = "messages/languages.json";

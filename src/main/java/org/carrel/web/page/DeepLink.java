@@ -13,24 +13,27 @@ import org.carrel.base.http.RequestId;
 import org.carrel.domain.route.SafePath;
 import org.carrel.web.rest.QueueTickets;
 
-/// The location within a session that a link to an app points to. For example, `/app/<app>?to=report/3&year=2025` leads
-/// to `report/3?year=2025` under the session's URL. All query parameters are passed to the app, except `to` and
-/// Carrel's own parameters, which start with `carrel-`.
-/// @param parameters the raw query parameters, including those that name the target page but not those that control the
-///     session start
-/// @param passesWholeQuery whether `to` is also passed to the app, so that only `carrel-to` names the target page
+/// The page and query that an app link opens inside a session. For example, `/app/<app>?to=report/3&year=2025` opens
+/// `report/3?year=2025` under the session's URL.
+///
+/// Carrel consumes `to` and its own parameters, which start with `carrel-`. The app receives all other query
+/// parameters.
+/// @param parameters the raw query parameters. They include `to` and `carrel-to`, but exclude the parameters for
+///     starting a session, such as `carrel-ticket`
+/// @param passesWholeQuery whether the app also receives `to`. If so, only `carrel-to` selects the page
 public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
     private static final String TO = "to";
     static final String CARREL_TO = "carrel-to";
-    /// Matches a bookmarked Shiny input named "to", which is recognized by its JSON value.
+    /// Matches a `to` parameter that has a JSON value. In a Shiny bookmark, such a parameter is an input of the app
+    /// and does not select a page.
     private static final Pattern INPUT_NAMED_TO = Pattern.compile("to=((%22|%5B|%7B|\\[).*|-?[0-9.]+|true|false|null)");
     private static final Set<String> BOOKMARK_PARAMETERS = Set.of("_inputs_", "_values_", "_state_id_");
-    /// The parameter that asks for the user's consent before a session starts.
+    /// The query parameter that makes the portal ask for the user's consent before a session starts.
     static final String ASK = "carrel-ask";
     static final String TICKET = "carrel-ticket";
     static final String ELSEWHERE = "carrel-elsewhere";
     static final String ON = "carrel-on";
-    /// The parameter that marks the second request of a visitor's entry.
+    /// An anonymous visitor opens an app in two consecutive requests. This query parameter marks the second.
     static final String ENTER = "carrel-enter";
     private static final Set<String> START_PARAMETERS = Set.of(ASK, TICKET, ELSEWHERE, ON, ENTER);
     /// The name of the queue ticket parameter in earlier versions.
@@ -55,8 +58,8 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
         return Stream.of(query.split("&")).map(DeepLink::name).anyMatch(BOOKMARK_PARAMETERS::contains);
     }
 
-    /// Makes an app link ask for consent. This is used for links from other sites that first went through the
-    /// sign-in.
+    /// Adds `carrel-ask` to an app link, so that the portal asks for consent before it starts a session. A link
+    /// from another site needs this if the user has to sign in first.
     static String requiringConsent(String next) {
         if (!next.startsWith("/app/")) return next;
         String[] parts = next.split("#", 2)[0].split("\\?", 2);
@@ -82,8 +85,8 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
         return all.isEmpty() ? path : path + "?" + String.join("&", all);
     }
 
-    /// Returns the path and query to append to the session's URL, which ends with `/`. A path that would escape the
-    /// session is ignored.
+    /// Returns the path and query relative to the session's URL, such as `report/3?year=2025`. If the path would
+    /// lead outside the session, it is left out.
     public String relativeUrl() {
         String to = "";
         List<String> query = new ArrayList<>();

@@ -13,8 +13,9 @@ import org.carrel.web.page.PageFacts.EndedFacts;
 
 /// Builds the page that explains why a session has ended.
 record EndedPages(PageResponses responses, PortalLinks links, SessionLookup lookup) {
-    /// Returns the "session ended" page if the history contains this session and the user owned it.
-    /// @param portal the portal's origin, or an empty string on the portal itself
+    /// Returns the "session ended" page if the session is in the history of ended sessions and belonged to the
+    /// user.
+    /// @param portal the portal's web origin, or an empty string if the portal itself serves the page
     /// @param web the base path of the static files
     Optional<Answer.Whole> pastSessionPage(Request request, SessionId id, String portal, String web)
             throws InterruptedException {

@@ -5,11 +5,10 @@ import java.util.Set;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.RequestHead;
 
-/// Changes the status of expected errors, such as a wrong password or a sign-out in another tab, for Carrel's own
-/// pages. Browsers log every status of 400 or above as an error, which would hide real failures in the console. The
-/// rest of the response is unchanged, and other clients receive the real status.
+/// Gives expected errors, such as a wrong password, a successful HTTP status when Carrel's own pages make the request.
+/// Browsers log every status of 400 or above in the console, so expected errors would bury the real failures there.
 ///
-/// See docs/adr/0005-pages-without-a-framework.md.
+/// Only the status changes. All other clients receive the real status. See docs/adr/0005-pages-without-a-framework.md.
 public final class ExpectedRefusals {
     /// The request header in which a script lists the error statuses that it handles, separated by spaces.
     static final String EXPECTS = "X-Carrel-Expects";
@@ -21,16 +20,17 @@ public final class ExpectedRefusals {
 
     private ExpectedRefusals() {}
 
-    /// Returns the status for a page that shows a normal state rather than a failure. Browser navigations get 200.
-    /// @param status the status for all other clients
+    /// Returns 200 for a browser navigation, and `status` for any other request. Use this for a page that shows a
+    /// normal state, such as a queue position, rather than a failure.
     public static int navigationStatus(RequestHead head, int status) {
         return has(head, "Sec-Fetch-Mode", "navigate") ? 200 : status;
     }
 
-    /// Adjusts the status of a response to a request from a script.
+    /// If a page's script expects the response's error status, replaces that status with a successful one.
     static Answer forScript(RequestHead head, Answer answer) {
         if (!(answer instanceof Answer.Whole whole) || whole.status() < 400) return answer;
-        // An EventSource cannot send a header or read the status, but 204 also closes it (HTML standard, 9.2.1).
+        // An EventSource can neither send a header nor read the status. Status 204 closes it just as an error status
+        // does (HTML standard, 9.2.1).
         if (TERMINAL_STATUSES.contains(whole.status())
                 && has(head, "Accept", "text/event-stream")
                 && has(head, "Sec-Fetch-Site", "same-origin"))

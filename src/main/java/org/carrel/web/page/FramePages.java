@@ -30,15 +30,16 @@ import org.carrel.web.page.VisitorPageWriter.PageModel;
 import org.carrel.web.rest.QueueTickets;
 import org.carrel.web.rest.SessionRequestAudit;
 
-/// Serves apps to signed-in users inside a frame on a site that the `embed` setting allows.
+/// Serves apps to signed-in users inside a frame on another site. The app's `embed` setting lists the allowed sites. An
+/// app opens in three steps:
 ///
-/// First, `GET /app/x` returns a page that only the allowed sites may frame, so other sites get no further. Users who
-/// are not signed in see a sign-in button (see `FrameSignInPages`). Next, that page requests `/app/x?carrel-enter`,
-/// which starts a session or queues the request. Finally, the session's URL shows the startup progress until the app
-/// responds.
+/// 1. `GET /app/x` returns an entry page that only the allowed sites may frame. If the user is not signed in, the page
+/// shows a sign-in button (see `FrameSignInPages`).
+/// 2. The entry page requests `/app/x?carrel-enter`, which starts a session or queues the request.
+/// 3. The session's URL shows the startup progress until the app responds.
 ///
-/// Anything that needs a decision, such as which session to stop, opens the portal in a separate window, because portal
-/// pages cannot be framed.
+/// Portal pages cannot be framed. If the user must make a decision, such as which session to stop, the portal opens in
+/// a separate window.
 record FramePages(
         PageResponses responses,
         PortalLinks links,
@@ -49,7 +50,7 @@ record FramePages(
         VisitorPages visitorPages,
         OriginHandoverPages handOver) {
     private static final String JUST_NOW = "signed-in";
-    /// The query parameter for the second request, when the frame has just received its cookie.
+    /// The query parameter that a frame adds to its session request just after it was sent a sign-in cookie.
     static final String SIGNED_IN = DeepLink.ENTER + "=" + JUST_NOW;
 
     private static final String APP = "/app/";
@@ -89,8 +90,8 @@ record FramePages(
         return startSession(request, app, principal.get());
     }
 
-    /// Serves the first page. If the embedding page is on the portal's site, the frame receives the portal's cookie
-    /// and is signed in without a click.
+    /// Serves the first page that a frame loads for an app. If the embedding page and the portal are on the same
+    /// site, the browser sends the portal's cookie. The user is then signed in to the frame without a click.
     private Answer entryPage(RequestHead head, App app) {
         FrameSignIn frames = auth.frames();
         Optional<Header> cookie =
@@ -104,8 +105,8 @@ record FramePages(
         return SignInPages.withHeaders(page, cookie.stream().toList());
     }
 
-    /// Returns the user who is signed in to the frame. A sign-in for one app is also valid for every app that
-    /// allows at least the same embedding sites.
+    /// Returns the user who is signed in to the frame. The user may have signed in for a different app. That
+    /// sign-in counts only if every site that may embed that app may also embed `app`.
     private Optional<Principal> user(RequestHead head, App app) {
         return auth.frames()
                 .user(head)
@@ -163,7 +164,8 @@ record FramePages(
         return PageWriter.redirect(302, links.addressOf(session, head) + links.deepLinkPath(session, head));
     }
 
-    /// Starts a handover, but only to the user's own session of an embeddable app.
+    /// Handles `/handover` in a frame, which signs the user in to a session's host name. The user must own the
+    /// session, and the app must be embeddable.
     private Answer handOver(Request request) throws InterruptedException {
         RequestHead head = request.head();
         String id = request.parameters().getOrDefault("session", "");
@@ -180,7 +182,7 @@ record FramePages(
     }
 
     /// Returns the page to show in a frame when a request cannot be forwarded to its session.
-    /// @param portal the portal's origin, or an empty string on the portal's own host
+    /// @param portal the portal's web origin, or an empty string on the portal's own host
     /// @param web the base path of the static files
     /// @return empty if another handler should respond
     Optional<Answer> unavailablePage(
@@ -219,8 +221,8 @@ record FramePages(
                 });
     }
 
-    /// Returns a page that offers to open the target in a new window. Any site may frame this page, because it does
-    /// not even reveal whether the target exists.
+    /// Returns a page that offers to open the URL `where` in a new window. Any site may frame this page, because
+    /// the page reveals nothing, not even whether the URL exists.
     private Answer newWindowPage(RequestHead head, String where, String web) {
         return writer.page(
                 head, 403, PageModel.of("window", responses.title(), web).withButton(where), List.of("*"));

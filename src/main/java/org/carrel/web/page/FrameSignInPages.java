@@ -15,8 +15,9 @@ import org.carrel.domain.app.App;
 import org.carrel.web.page.VisitorPageWriter.PageModel;
 import org.carrel.web.rest.ProblemResponses;
 
-/// Serves `/frame/<app>`: the popup in which a user signs in for an embedded app, and the endpoint at which the frame
-/// redeems the popup's grant (docs/adr/0052).
+/// Serves `/frame/<app>`, which signs a user in to an app that is embedded in a frame (docs/adr/0052). The user signs
+/// in through a popup window, which passes a sign-in grant to the frame. The frame then posts the grant to get its own
+/// cookie.
 record FrameSignInPages(
         PageResponses responses,
         PortalLinks links,
@@ -28,8 +29,8 @@ record FrameSignInPages(
     private static final Duration SIGN_IN_TIMEOUT = Duration.ofMinutes(10);
     private static final String OPENER_POLICY = "Cross-Origin-Opener-Policy";
 
-    /// Removes the Cross-Origin-Opener-Policy header during a popup sign-in, because the popup must be able to
-    /// message its frame afterwards.
+    /// Removes the Cross-Origin-Opener-Policy header from the pages of a sign-in popup. The header would prevent
+    /// the popup from sending a message to the frame that opened it.
     static Answer keepingOpener(RequestHead head, Answer answer) {
         boolean isPopupSignIn = head.path().startsWith(PATH)
                 || head.path().startsWith("/sign-in")
@@ -57,8 +58,8 @@ record FrameSignInPages(
                 writer.page(head, 200, model, List.of()), AuthCookies.clear(head.scheme(), AuthCookies.POPUP));
     }
 
-    /// Exchanges a grant for the frame's cookie. Cross-site requests are rejected, because another site could
-    /// otherwise sign its visitors in as somebody else.
+    /// Exchanges the grant from the sign-in popup for the frame's cookie. Rejects cross-site requests, because
+    /// another site could otherwise sign its visitors in as somebody else.
     Answer redeem(Request request) throws IOException {
         RequestHead head = request.head();
         Optional<App> app = app(head);

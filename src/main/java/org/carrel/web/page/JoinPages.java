@@ -39,8 +39,8 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
         Optional<ShareLink> link = session.flatMap(it -> it.sharing().links().stream()
                 .filter(each -> each.digest().equals(read.get().digest()))
                 .findFirst());
-        // A participant whose link has ended keeps access. A valid link is offered again, because it may give a
-        // different role.
+        // If the link has ended, an existing participant goes straight to the session. If the link is valid, show the
+        // join page again, because the link may give a different role.
         Optional<Session> theirs = session.map(Session::id)
                 .flatMap(id -> link.isEmpty()
                         ? lookup.findUsableSession(id, principal)
@@ -131,7 +131,8 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
         };
     }
 
-    /// Checks the app's audience. The session's node also checks it, but may not know the user's groups.
+    /// Returns whether the app's access rules let the user join through a sharing link. The session's node repeats
+    /// this check, but may not know the user's groups.
     private boolean mayJoinByLink(UserId user, Session session) {
         return AccessPolicy.mayJoinByLink(user, lookup.appOf(session), lookup.users());
     }

@@ -6,8 +6,8 @@ import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.rest.ProblemResponses;
 
-/// Opens an app that gives each user a machine instead of a session. The portal has already checked that the user may
-/// start the app and intended to do so.
+/// Opens an app that gives each user a cloud instance instead of a session. Before the call, the portal checks that the
+/// user may start the app and has deliberately requested it.
 @FunctionalInterface
 public interface MachineAppStarter {
     MachineAppStarter NONE =

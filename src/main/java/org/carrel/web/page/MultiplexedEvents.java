@@ -26,12 +26,12 @@ import org.carrel.domain.user.Principal;
 import org.carrel.session.access.Pages;
 import org.carrel.web.rest.ProblemResponses;
 
-/// Serves `GET /.carrel/events?of=<url>&of=<url>…`, which combines several event streams of one host. A browser's tabs
-/// share this stream, because browsers allow only six connections per host.
+/// Serves `GET /.carrel/events?of=<url>&of=<url>…`, which combines several event streams of one host. Browsers allow
+/// only six connections per host, so all tabs share one combined stream.
 ///
-/// Each URL is authenticated as if the browser had requested it directly. The data of each event is prefixed with the
-/// URL's index and a space. A `shut` event, whose data is only the index, means that the stream was refused or has
-/// ended.
+/// Each `of` URL is authenticated as if the browser had requested it directly. The data of each event starts with the
+/// index of its URL and a space. If the stream of one URL is refused or ends, the browser receives a `shut` event that
+/// contains only the index.
 record MultiplexedEvents(PortalLinks links, Auth auth, Pages pages) {
     static final String PATH = "/.carrel/events";
     static final String STREAM_PARAMETER = "of";
@@ -100,7 +100,7 @@ record MultiplexedEvents(PortalLinks links, Auth auth, Pages pages) {
         return new SubRequest(request, head, auth.identities().identify(head, origin));
     }
 
-    /// The request for one of the combined streams.
+    /// The request for one of the event streams that `MultiplexedEvents` combines.
     private record SubRequest(Request original, RequestHead head, Identity identity) implements Request {
         @Override
         public Optional<Principal> principal() {

@@ -10,8 +10,10 @@ import org.carrel.base.Threads;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 
-/// Merges several feeds, and ends when all of them have ended. Each feed is read by a virtual thread that does not run
-/// ahead of the consumer, so a feed can still skip outdated events.
+/// Merges several event feeds, and ends when all of them have ended.
+///
+/// One virtual thread reads each source feed. The thread waits for the consumer instead of buffering events. Unread
+/// events thus stay in the source feed, which can drop them when they become outdated.
 final class MultiplexedFeed implements Feed<Event> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 

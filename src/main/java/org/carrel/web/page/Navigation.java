@@ -22,7 +22,8 @@ final class Navigation {
         return accept.contains("text/html") || accept.contains("*/*");
     }
 
-    /// Checks for a WebSocket upgrade specifically, because clients that send `Upgrade: h2c` still want a page.
+    /// Returns whether the `Upgrade` header asks for a WebSocket. The header's presence is not enough, because a
+    /// client that sends `Upgrade: h2c` still wants a page.
     private static boolean isWebSocket(RequestHead head) {
         return head.header("Upgrade").filter("websocket"::equalsIgnoreCase).isPresent();
     }
@@ -32,8 +33,8 @@ final class Navigation {
         return AuthCookies.isFrame(head);
     }
 
-    /// Returns whether the request is for a visitor page: from a window, a frame or the polling script of Carrel's
-    /// waiting page.
+    /// Returns whether an anonymous visitor's request should get an HTML page. The request must come from a window,
+    /// a frame, or the polling script of Carrel's waiting page.
     static boolean wantsVisitorPage(RequestHead head) {
         if (!head.method().equals("GET")
                 || !head.header("Accept").orElse("").contains("text/html")
@@ -49,11 +50,11 @@ final class Navigation {
         return head.header("Sec-Purpose").orElse("").contains("prefetch");
     }
 
-    /// Returns whether the request may start a session without asking for consent. It must be a top-level
-    /// navigation from the portal or the address bar.
+    /// Returns whether the request may start a session without asking the user for consent. The request must be a
+    /// top-level navigation from the portal or the address bar.
     ///
-    /// Browsers omit Fetch Metadata over plain HTTP. In that case, the Referer must not name another site, and the
-    /// request must accept HTML, which excludes images, scripts and fetch calls.
+    /// Over plain HTTP, browsers omit the Fetch Metadata headers, so two other checks apply. The Referer must not
+    /// name another site. The request must also accept HTML, which rules out images, scripts and fetch calls.
     static boolean mayStart(RequestHead head) {
         if (!head.method().equals("GET") || !wantsPage(head)) return false;
         Optional<String> site = head.header("Sec-Fetch-Site");
@@ -66,7 +67,7 @@ final class Navigation {
         return head.header("Referer").map(it -> it.startsWith(own)).orElse(true);
     }
 
-    /// Returns whether the request came from another origin.
+    /// Returns whether the request came from another web origin.
     static boolean isCrossOrigin(RequestHead head) {
         Optional<String> site = head.header("Sec-Fetch-Site");
         return site.isPresent() && !TRUSTED_FETCH_SITES.contains(site.get());

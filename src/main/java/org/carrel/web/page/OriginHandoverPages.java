@@ -33,10 +33,10 @@ import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Implements the three steps by which a signed-in browser obtains the cookie for the origin of a session or service.
-/// See `OriginHandover`.
+/// Implements the handover, which extends a portal sign-in to the host name of a session or service. In three steps,
+/// the browser obtains a cookie for that host. See `OriginHandover`.
 ///
-/// An open page that was signed out can run the same steps in quiet mode (`handover.js`). Quiet mode always ends with
+/// If an open page loses its sign-in, `handover.js` repeats the steps in *quiet mode*. Quiet mode always ends with
 /// status 204, so that the browser stays on the page.
 record OriginHandoverPages(
         PageResponses responses,
@@ -48,12 +48,13 @@ record OriginHandoverPages(
         HandOverCodes codes,
         Machines machines,
         VisitorPages visitorPages) {
-    /// The query parameter for quiet mode. On the portal, its value is the user whom the open page belongs to.
+    /// The query parameter that requests a quiet handover, which signs an open page in again without leaving it. In
+    /// the request to the portal, the value names the page's user.
     private static final String QUIET = "quiet";
 
     private static final Logger LOG = LoggerFactory.getLogger(OriginHandoverPages.class);
 
-    /// Step 1, on the target origin: redirects to the portal.
+    /// Handover step 1, on the host of the session or service: redirects to the portal.
     Answer start(RequestHead head, Origin origin) {
         OriginHandover.StartResult started = auth.handOver().start(head);
         String location = toPortal(head, origin, started) + "&next="
@@ -64,8 +65,11 @@ record OriginHandoverPages(
                 .orElse(answer);
     }
 
-    /// Step 1 for the toolbar of an open page: returns the signed-in user, or else the portal's handover URL. No
-    /// URL is returned behind an authenticating proxy, because the proxy's sign-in page would replace the app.
+    /// Tells the toolbar of an open page who is signed in. If nobody is, returns the portal URL that signs the page
+    /// in again (handover step 1).
+    ///
+    /// Behind an authenticating proxy, the URL is left out. Opening it would replace the app with the proxy's
+    /// sign-in page.
     Answer status(Request request, Destination.SessionResource destination) {
         RequestHead head = request.head();
         Optional<Principal> principal = request.principal();
@@ -92,13 +96,15 @@ record OriginHandoverPages(
         };
     }
 
-    /// The target of a handover.
-    /// @param codeHolder the session whose node stores the code: the target session, or a replica of the service
-    /// @param codes the code store of that node, or the local store for a cloud instance
-    /// @param redeemUrl the URL that redeems the code, without the code parameter
+    /// The session or service that a handover signs the user in to.
+    /// @param codeHolder the target session, or one replica of the target service. Its node stores the single-use
+    ///     code
+    /// @param codes the code store of that node. If the target is a cloud instance, this is the local store
+    /// @param redeemUrl the URL that exchanges the code for a cookie, without the `code` parameter
     private record Target(Origin origin, SessionId codeHolder, HandOverCodes codes, String redeemUrl) {}
 
-    /// Step 2, on the portal: checks access and redirects back with a single-use code.
+    /// Handover step 2, on the portal: checks access, and redirects to the session or service with a single-use
+    /// code.
     Answer authorize(Request request, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
         boolean isVisitor = principal.user() instanceof Visitor;
@@ -126,8 +132,8 @@ record OriginHandoverPages(
         return request.parameters().containsKey(QUIET);
     }
 
-    /// Step 2 in quiet mode. It succeeds only for the user whom the open page belongs to, even if others may use
-    /// the session.
+    /// Handover step 2 for a page that is already open and must not navigate away. The user who is signed in to the
+    /// portal must be the page's user. Anyone else gets no code, even with access to the session.
     Answer authorizeQuietly(Request request) throws InterruptedException {
         String user = request.parameters().getOrDefault(QUIET, "");
         Optional<Principal> principal =
@@ -147,6 +153,7 @@ record OriginHandoverPages(
         return Answer.empty(204).with("Cache-Control", "no-store");
     }
 
+    /// Issues a single-use code, and redirects to the target's URL that redeems it.
     /// @param more query parameters to place before the code
     /// @return empty if no code was issued
     private Optional<Answer.Whole> redirectWithCode(Request request, Principal principal, Target target, String more)
@@ -162,7 +169,8 @@ record OriginHandoverPages(
                 302, target.redeemUrl() + more + "code=" + code.get() + "&next=" + PortalLinks.encoded(next)));
     }
 
-    /// Issues a code based on the cookie that authenticated the request.
+    /// Issues a single-use handover code for the request's cookie, which is a visitor cookie, a frame cookie or the
+    /// portal's cookie.
     private Optional<String> issueCode(RequestHead head, Principal principal, Target target, String challenge)
             throws IOException, InterruptedException {
         if (principal.user() instanceof Visitor)
@@ -172,7 +180,7 @@ record OriginHandoverPages(
                 : auth.issueHandoverCode(target.codes(), head, target.codeHolder(), challenge);
     }
 
-    /// Handles a target that was not found, which may be a session that ended some time ago.
+    /// Responds to a handover whose session or service was not found. The session may have ended some time ago.
     private Answer targetNotFound(Request request) throws InterruptedException {
         Optional<Answer> bookmark = new BookmarkRedirect(links, lookup).ofHandover(request);
         if (bookmark.isPresent()) return bookmark.get();
@@ -183,7 +191,8 @@ record OriginHandoverPages(
         return past.isPresent() ? past.get() : responses.notFound(request);
     }
 
-    /// Finds the target session, if the user may use it and it has its own origin.
+    /// Finds the session that the handover request names. The user must have access to the session, and the session
+    /// must have its own host name.
     private Optional<Target> session(Request request, Principal principal) throws InterruptedException {
         RequestHead head = request.head();
         String id = request.parameters().getOrDefault("session", "");
@@ -198,8 +207,9 @@ record OriginHandoverPages(
                 new Target(new Origin.OfSession(own), own, issuer, origin + Addresses.RESERVED_PREFIX + "/enter?"));
     }
 
-    /// Finds the target service. The user's identity is sent only to configured hosts, and the service's agent
-    /// checks access.
+    /// Finds the service that the handover request names. The requested host will receive the user's identity, so
+    /// it must be one of the service's configured hosts. The agent that runs the service checks the user's access
+    /// later.
     private Optional<Target> service(Request request, Principal principal) {
         RequestHead head = request.head();
         String host = request.parameters().getOrDefault("host", "");
@@ -220,7 +230,7 @@ record OriginHandoverPages(
                         origin + Addresses.RESERVED_PREFIX + "/enter?copy=" + replica + "&"));
     }
 
-    /// Step 3, on the session's origin: exchanges the code for a cookie.
+    /// Handover step 3, on the session's host: exchanges the single-use code for a cookie.
     Answer redeem(Request request, Destination.SessionResource destination) throws InterruptedException {
         return redeem(
                 request,
@@ -229,7 +239,7 @@ record OriginHandoverPages(
                 destination.prefix() + Addresses.RESERVED_PREFIX + "/web");
     }
 
-    /// Step 3, on the service's host: exchanges the code for a cookie.
+    /// Handover step 3, on the service's host: exchanges the single-use code for a cookie.
     Answer redeem(Request request, Destination.ServiceResource destination) throws InterruptedException {
         String replica = request.parameters().getOrDefault("copy", "");
         if (!SessionId.isWellFormed(replica))

@@ -13,9 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// The data that is embedded in a page as JSON, in `<script type="application/json" id="facts">{{facts}}</script>`.
 /// Null fields are omitted.
 ///
-/// A template may also contain `{{lang}}` (such as `en`), `{{nonce}}` (the response's CSP nonce) and `{{web}}` (the
-/// base path of the static files, `/web` on the portal). Pages can also be served on a session's origin, where `/web`
-/// belongs to the app. Scripts must therefore locate files relative to `import.meta.url`.
+/// A page template may also contain these placeholders:
+/// - `{{lang}}`: the language, such as `en`
+/// - `{{nonce}}`: the response's CSP nonce
+/// - `{{web}}`: the base path of the static files
+///
+/// The base path is `/web` only on the portal. On a session's host, `/web` belongs to the app. Scripts must therefore
+/// locate files relative to `import.meta.url`.
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public interface PageFacts {
     /// Returns the name of the template in `web/`, without `.html`.
@@ -27,18 +31,19 @@ public interface PageFacts {
     /// @param notices the current notices for all users
     record BrandingFacts(boolean logo, String contact, List<?> notices) {}
 
-    /// The data for `signin.html`, whose form posts `user`, `password` and `next` to `/sign-in` as
+    /// The data for `signin.html`. The page's form posts `user`, `password` and `next` to `/sign-in` as
     /// `application/x-www-form-urlencoded`.
     /// @param title the display name of the installation
-    /// @param next the portal path to open after the sign-in, which the form must send back unchanged
-    /// @param user the name that the user typed, if the page is shown again
-    /// @param problem the message key for why the page is shown again: `wrong | wait | busy | form | signed-out`
+    /// @param next the portal path to open after the sign-in. The form must send it back unchanged
+    /// @param user the name that the user typed in the previous attempt, if any
+    /// @param problem the key of the message that explains why the page is shown again: `wrong | wait | busy | form
+    ///     | signed-out`
     /// @param message the English text to show if the message key is unknown
     /// @param retryAfterSeconds the waiting time for `wait` and `busy`
     /// @param providers the identity providers, each of which gets a button
     /// @param provider the title of the provider at which the sign-in failed
-    /// @param theirs the provider's time, for the problem `clocks`
-    /// @param ours this machine's time, for the problem `clocks`
+    /// @param theirs the time on the provider's clock, if `problem` is `clocks`
+    /// @param ours the time on this machine's clock, if `problem` is `clocks`
     record SignInFacts(
             String title,
             String next,
@@ -51,7 +56,8 @@ public interface PageFacts {
             @Nullable Instant theirs,
             @Nullable Instant ours)
             implements PageFacts {
-        /// @param url the sign-in URL, which is absolute if the provider redirects back to only one host
+        /// @param url the URL that starts the sign-in. If the identity provider redirects back to only one of
+        ///     the portal's hosts, the URL is absolute
         record Provider(String title, String url) {}
 
         @Override
@@ -60,8 +66,9 @@ public interface PageFacts {
         }
     }
 
-    /// The data for `onward.html`, which redirects immediately. An HTTP redirect would still count as coming from
-    /// the referring site, and after a form submission it may not lead to another site.
+    /// The data for `onward.html`, a page that redirects as soon as it loads. The page avoids two limits of an HTTP
+    /// redirect. After an HTTP redirect, the browser still attributes the request to the referring site. Also, an
+    /// HTTP redirect after a form submission is not allowed to lead to another site.
     record OnwardFacts() implements PageFacts {
         @Override
         public String page() {
@@ -100,11 +107,12 @@ public interface PageFacts {
 
     /// The data for `account.html`, the user's own account page.
     /// @param password where the password is stored: `here` (the user registry), `file` (the users file),
-    ///     `elsewhere` (a provider) or `none` (not chosen yet)
-    /// @param again the URL for re-authentication, to which the page appends the return path; null if the user
-    ///     re-authenticates with a password
-    /// @param isolated whether the tab may keep a confirmation for other pages (ADR 12)
-    /// @param publishes as in `HomeFacts`
+    ///     `elsewhere` (an identity provider) or `none` (not chosen yet)
+    /// @param again the URL for re-authentication at an identity provider; null if the user re-authenticates with a
+    ///     password. The page appends the return path
+    /// @param isolated whether the browser tab may store the re-authentication token and reuse it on other portal
+    ///     pages (ADR 12)
+    /// @param publishes whether the user owns a published app or may publish one
     record AccountFacts(
             String title, Me me, String password, @Nullable String again, boolean isolated, boolean publishes)
             implements PageFacts {
@@ -114,15 +122,15 @@ public interface PageFacts {
         }
     }
 
-    /// The data for `waiting.html` at `/wait/<id>`, which opens the session once it is ready.
+    /// The data for `waiting.html` at `/wait/<id>`. The page waits until the session is ready, and then opens it.
     /// @param session the session ID
-    /// @param name the user's name for the session, usually `default`
+    /// @param name the session's name, usually `default`
     /// @param usualMs the typical startup time, if the app has been started before
     /// @param eventsUrl the event stream, `/api/v1/sessions/<id>/events`
-    /// @param sessionUrl the URL for a DELETE request, `/api/v1/sessions/<id>`
+    /// @param sessionUrl the URL at which a DELETE request stops the session, `/api/v1/sessions/<id>`
     /// @param startUrl the URL for trying again after a failure
-    /// @param landing the path and query to append to the session's URL, usually empty
-    /// @param appOwners as in `SessionInfo`
+    /// @param landing the path and query to open inside the session, usually empty
+    /// @param appOwners the owners of a published app, who can read the session's log
     record WaitingFacts(
             String title,
             String session,
@@ -143,15 +151,16 @@ public interface PageFacts {
         }
     }
 
-    /// The data for `ended.html`, which has status 410. The page is also served on a session's origin, where the
+    /// The data for `ended.html`, which has status 410. The page is also served on a session's own host, where the
     /// static files are under `/.carrel/web/`.
     /// @param sentence the reason why the session ended
     /// @param endedAt the end time; null for another user's session
     /// @param lastLines the last log lines, if the user may read them
-    /// @param appOwners as in `SessionInfo`
+    /// @param appOwners the owners of a published app, who can read the session's log
     /// @param startUrl the absolute URL that starts the session again
     /// @param portalUrl the absolute URL of the portal
-    /// @param reader the user whom the reason refers to as "you"; empty for another user's session
+    /// @param reader the user whom the page addresses as "you" when it shows `sentence`; empty for another user's
+    ///     session
     record EndedFacts(
             String title,
             String appTitle,
@@ -170,15 +179,15 @@ public interface PageFacts {
     }
 
     /// The data for `notice.html`, the generic message page.
-    /// @param kind the key of a more specific message in the bundle, such as `not-found`, `forbidden`, `full`,
+    /// @param kind the key of a more specific text in the message bundle, such as `not-found`, `forbidden`, `full`,
     ///     `draining`, `impossible`, `busy`, `dead`, `bad-request`, `cookies` or `refused`
     /// @param heading a one-line heading
     /// @param text a sentence with the cause and the next step
-    /// @param nextUrl the button's target, or `""` to reload the page
+    /// @param nextUrl the target of the page's button, or `""` to reload the page
     /// @param nextText the button's label
     /// @param retryAfterSeconds the suggested delay before trying again
     /// @param waits the queue status, if the user is waiting
-    /// @param instead the user's own sessions, any of which can be stopped to allow the new one
+    /// @param instead the user's own sessions. Stopping any of them lets the requested session start
     record NoticeFacts(
             String title,
             int status,
@@ -210,12 +219,13 @@ public interface PageFacts {
         /// @param title the app's title, followed by the session's name if it has one
         record StoppableSession(String sessionUrl, String title, Instant since) {}
 
-        /// The status of a queued request.
+        /// The status of a queued session request.
         /// @param position the position in the queue, starting at 1
         /// @param expected the remaining waiting time, if known
-        /// @param eventsUrl the path of the event stream that keeps the position while it is open
-        /// @param elsewhereUrl the URL that continues without waiting for an unreachable node
-        /// @param ticketUrl the URL for a DELETE request that leaves the queue
+        /// @param eventsUrl the path of an event stream. While the stream is open, the request keeps its
+        ///     position
+        /// @param elsewhereUrl the URL that starts the session without waiting for an unreachable node
+        /// @param ticketUrl the URL at which DELETE removes the request from the queue
         /// @param user the waiting user
         public record QueueStatus(
                 @Nullable Integer position,
@@ -255,8 +265,8 @@ public interface PageFacts {
         }
     }
 
-    /// The data for `visit.html`, which shows every status to anonymous visitors. The text is rendered on the
-    /// server, and a script updates it without reloading.
+    /// The data for `visit.html`, the only status page for anonymous visitors. The server renders the text, and a
+    /// script updates the text without reloading the page.
     /// @param state `entering`, `queued`, `fetching`, `starting`, `answering`, `line`, `address`, `over`, `failed`,
     ///     `silent`, `unreachable`, `closed`, `cookies` or `window`; for users in a frame also `sign-in`,
     ///     `signed-in`, `forbidden`, `hindered` or `ended`
@@ -266,7 +276,7 @@ public interface PageFacts {
     /// @param usualMs the typical startup time, if the app has been started before
     /// @param beside the base path of the session's `events` stream
     /// @param stages the text for each startup stage
-    /// @param grant the sign-in grant for the frame that opened this window
+    /// @param grant in a sign-in popup, the sign-in grant to pass to the frame that opened the popup
     record VisitFacts(
             String state,
             @Nullable String next,
@@ -283,8 +293,8 @@ public interface PageFacts {
         }
     }
 
-    /// The data for `consent.html`, which asks before a link from another site starts a session. Its form posts
-    /// `csrf` to `action`.
+    /// The data for `consent.html`. If a link from another site would start a session, this page first asks the
+    /// user for consent. The page's form posts `csrf` to the URL `action`.
     /// @param name the session's name
     record ConsentFacts(String title, String appTitle, String app, String name, String csrf, String action, Me me)
             implements PageFacts {
@@ -333,9 +343,11 @@ public interface PageFacts {
         }
     }
 
-    /// The toolbar's state. It is returned by `GET /.carrel/state` and sent in each `state` event of
-    /// `/.carrel/events`. It is also the response to `POST /.carrel/extend` and `POST /.carrel/stop`, which take
-    /// the header `X-Carrel-Token: bar` and no body.
+    /// The state of a session's toolbar.
+    ///
+    /// `GET /.carrel/state`, `POST /.carrel/extend` and `POST /.carrel/stop` return this record. The two POST
+    /// requests need the header `X-Carrel-Token: bar` and have no body. `/.carrel/events` sends the record in each
+    /// `state` event.
     /// @param user the user who is viewing the page
     /// @param owner the session's owner, if that is another user
     /// @param role a participant's role, `view` or `work`
@@ -347,14 +359,15 @@ public interface PageFacts {
     /// @param reason a sentence on why the session is kept, will be stopped or has ended
     /// @param stopsAt when the session will be stopped if nothing changes
     /// @param stopsAnyway whether the session will be stopped even if it is in use
-    /// @param silentSince when the session's node became unreachable; the other fields date from that time
+    /// @param silentSince when the session's node became unreachable. The other fields have not been updated since
+    ///     then
     /// @param roles the roles that the owner can give to others; empty if the session cannot be shared
     /// @param adminsEnter whether administrators can join without approval
     /// @param sharing the sharing details, which only the owner receives
     /// @param notices the current notices for all users
     /// @param version the status of a published app's version: `current | superseded | withdrawn`
-    /// @param names real names by user name; the owner gets those of the participants, and a participant gets that
-    ///     of the owner
+    /// @param names maps user names to real names. The owner receives the participants' names, and a participant
+    ///     receives the owner's name
     record ToolbarState(
             String session,
             String app,

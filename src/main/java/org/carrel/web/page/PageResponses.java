@@ -16,7 +16,7 @@ import org.carrel.web.api.Me;
 import org.carrel.web.page.PageFacts.NoticeFacts;
 import org.carrel.web.rest.ProblemResponses;
 
-/// Builds the responses that the pages of the core and of the features share, such as error pages.
+/// Builds common responses, such as error pages. Both the core pages and the features' pages use them.
 public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
     public Answer page(Request request, PageFacts facts) {
         return writer.page(request.head(), 200, facts);
@@ -28,7 +28,8 @@ public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
                 page(request, new PageFacts.PlainFacts(template, title(), me(request, principal), null));
     }
 
-    /// Returns the handler of a plain page that groups its data by day, and therefore needs the server's time zone.
+    /// Returns the handler of a page that loads its data from the REST API and groups the data by day. The page
+    /// receives the server's time zone for the day boundaries.
     public PageRoutes.UserHandler reportPage(String template) {
         return (request, principal) -> page(
                 request,
@@ -87,8 +88,8 @@ public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
         return writer.page(request.head(), status, facts, web);
     }
 
-    /// Returns a page that asks the user to try again later. Full servers count as a normal state, and other causes
-    /// count as failures.
+    /// Returns a page that asks the user to try again later, with status 503. If `kind` is `full`, a browser
+    /// navigation gets status 200 instead, because full servers are a normal state and not a failure.
     public Answer.Whole tryLaterPage(Request request, String kind, String heading, String text, Duration retryAfter) {
         long seconds = Math.max(1, retryAfter.plusMillis(999).toSeconds());
         NoticeFacts facts = new NoticeFacts(title(), 503, kind, heading, text, "/", "Back to your sessions", seconds);

@@ -50,7 +50,7 @@ public final class PageWriter {
         return banners;
     }
 
-    /// Renders a page on the portal's origin.
+    /// Renders a page that is served on the portal's host.
     public Answer.Whole page(RequestHead head, int status, PageFacts pageFacts) {
         return page(head, status, pageFacts, "/web");
     }
@@ -65,7 +65,7 @@ public final class PageWriter {
         return page(head, ExpectedRefusals.navigationStatus(head, status), pageFacts, web);
     }
 
-    /// @param web the base path of the static files on the page's origin
+    /// @param web the base path of the static files on the host that serves the page
     Answer.Whole page(RequestHead head, int status, PageFacts pageFacts, String web) {
         return page(head, status, pageFacts, web, List.of(), Map.of());
     }
@@ -89,7 +89,7 @@ public final class PageWriter {
                 .replace("{{name}}", escapeHtml(title()))
                 .replace("{{facts}}", escapeForScript(facts(pageFacts)));
         List<Header> headers = new ArrayList<>(SECURITY_HEADERS);
-        // It has no allowlist.
+        // X-Frame-Options cannot list allowed sites, so remove the header.
         if (!sites.isEmpty()) headers.removeIf(it -> it.name().equals("X-Frame-Options"));
         String frames = sites.isEmpty() ? "'none'" : "'self' " + String.join(" ", sites);
         headers.add(new Header("Content-Security-Policy", contentSecurityPolicy(head, nonce, frames)));
@@ -111,9 +111,9 @@ public final class PageWriter {
 
     /// The security headers for pages and redirects.
     ///
-    /// The Referrer-Policy is not `no-referrer`, because browsers would then send `Origin: null` with forms, which
-    /// defeats the Origin check. `same-origin` reveals just as little to other sites. Source: Fetch standard,
-    /// "append a request Origin header".
+    /// The Referrer-Policy is `same-origin`, which reveals as little to other sites as `no-referrer` does. With
+    /// `no-referrer`, browsers would submit forms with `Origin: null`, so the CSRF check could not use that header.
+    /// Source: Fetch standard, "append a request Origin header".
     static final List<Header> SECURITY_HEADERS = List.of(
             new Header("Cache-Control", "no-store"),
             new Header("X-Content-Type-Options", "nosniff"),
@@ -134,8 +134,8 @@ public final class PageWriter {
                 + "; frame-ancestors " + frames + "; base-uri 'none'";
     }
 
-    /// Returns the session and service origins for `form-action`, which browsers also apply to the redirect after a
-    /// form submission.
+    /// Returns the web origins of sessions and services, for the CSP directive `form-action`. A submitted form may
+    /// redirect to one of them, and browsers check that redirect against the directive too.
     private String contentOrigins(RequestHead head) {
         Addresses now = addresses.get();
         List<String> names = new ArrayList<>(
@@ -171,8 +171,8 @@ public final class PageWriter {
         return bundles.getOrDefault(language(head), Map.of());
     }
 
-    /// Returns the first offered language in Accept-Language. Weights are ignored, because browsers list languages
-    /// in descending order.
+    /// Returns the first language in Accept-Language that the portal offers. Weights are ignored, because browsers
+    /// list the preferred language first.
     private String language(RequestHead head) {
         Set<String> offered = branded.languages().keySet();
         String accepted = head.header("Accept-Language").orElse("");

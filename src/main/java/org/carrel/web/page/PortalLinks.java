@@ -23,10 +23,9 @@ import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.user.UserId;
 
 /// Builds the URLs of the portal and of sessions.
-///
-/// @param rules returns the proxy rules that determine the URLs of a kind's sessions
-/// @param portalHost the host name for links from a session's origin to the portal; the scheme and port come from the
-///     request
+/// @param rules returns the proxy rules for a kind of app. The rules determine the URLs of the app's sessions
+/// @param portalHost the portal's host name, for links on pages that a session's own host serves. The scheme and port
+///     come from the request
 public record PortalLinks(
         Supplier<Addresses> addresses,
         Function<KindId, ProxyRules> rules,
@@ -42,11 +41,14 @@ public record PortalLinks(
         return addresses.get().isPortalIsolated(request.head().authority());
     }
 
-    /// Returns the names of the roles with which the session can be shared.
+    /// Returns the roles that the session's owner can give to other users. The result depends on whether this kind
+    /// of app has marked WebSocket messages (see `ProxyRules.marked`).
     ///
-    /// View-only access requires a kind whose messages are marked, so that the app's server can enforce it. The
-    /// pages of other kinds may contain the owner's code, which on the portal's host could act with a participant's
-    /// permissions. Those kinds can be shared only on their own origins.
+    /// If messages are marked, the app's server can enforce view-only access, so both `view` and `work` are
+    /// available.
+    ///
+    /// Otherwise, only `work` is available, and the session must have its own host name. The pages of such an app
+    /// may contain the owner's code. On the portal's host, that code could act with a participant's permissions.
     /// @return an empty list if the session cannot be shared on this host
     List<String> sharingRoles(Session session, RequestHead head) {
         boolean marked = rules.apply(session.kind()).marked().isPresent();
@@ -62,20 +64,20 @@ public record PortalLinks(
         return addresses.get().addressOf(session.id(), rules.apply(session.kind()), head.scheme(), head.authority());
     }
 
-    /// Returns the portal's origin. On a portal host, which also serves path mode sessions, this is the request's
-    /// origin.
+    /// Returns the portal's scheme, host and port. If the request went to one of the portal's host names, the
+    /// result uses that name. This includes requests for sessions under `/s/ID/`.
     String portalOrigin(RequestHead head) {
         boolean isPortalHost = addresses.get().hosts().contains(head.host());
         String authority = isPortalHost ? head.authority() : portalHost + Addresses.portIn(head.authority());
         return head.scheme() + "://" + authority;
     }
 
-    /// Returns the location within the session that the requested app link points to.
+    /// Parses the request's query into the page and parameters to open inside the session.
     public DeepLink deepLink(RequestHead head) {
         return DeepLink.of(RestartLinks.withoutSignature(head.query()), compatibility.wholeLinks());
     }
 
-    /// The path and query that a link to an app asks for, relative to the session's address.
+    /// Returns the path and query that the requested app link opens, relative to the session's URL.
     String deepLinkPath(Session session, RequestHead head) {
         boolean wholeQuery = catalog.definition(session.app())
                 .filter(app -> app.launching().hosting().wholeQuery())
@@ -89,7 +91,8 @@ public record PortalLinks(
         return key.name().equals(SessionKey.DEFAULT_NAME) ? path : path + "/" + key.name();
     }
 
-    /// Returns the path that starts a similar session, with the same options if the app still offers them.
+    /// Returns the path that starts a new session with the same app and name as `past`. The path also selects the
+    /// same options, as far as the app still offers them.
     private String startPathWithOptions(Session past) {
         String chosen = catalog.find(past.app())
                 .map(entry -> entry.app().choices().withoutDefaults(past.chosen()))
@@ -98,8 +101,8 @@ public record PortalLinks(
         return startPath(past.key()) + (chosen.isEmpty() ? "" : "?" + chosen);
     }
 
-    /// Returns the path for a restart button. The path is signed if the button is shown on the session's own
-    /// origin.
+    /// Returns the path for a button that starts the session `past` again. If the button is shown on the session's
+    /// own host, the path is signed (see `RestartLinks`).
     String restartPath(Session past, RequestHead head) {
         boolean isOnPortal = addresses.get().hosts().contains(head.host());
         return isOnPortal || !(past.owner() instanceof UserId)

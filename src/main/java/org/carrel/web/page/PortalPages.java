@@ -37,8 +37,8 @@ public final class PortalPages implements Pages {
     private final MultiplexedEvents multiplexedEvents;
     private final Routes routes;
 
-    /// A handler on the portal's host that has its own routes and access rules, such as a compatibility API.
-    ///
+    /// A handler, such as a compatibility API, that shares the portal's host but has its own routes and access
+    /// rules.
     /// @param matches tests whether a path belongs to this handler rather than to the portal
     public record Mount(Predicate<String> matches, Handler handler) {}
 
@@ -138,7 +138,8 @@ public final class PortalPages implements Pages {
         return sessionPages.toolbar.routes(destination);
     }
 
-    /// Makes a route for signed-in users renew their cookie. On pages, a visitor's or a frame's cookie comes first.
+    /// Wraps a route that requires sign-in, so that its responses renew the sign-in cookie. For GET and HEAD
+    /// requests, a visitor cookie or a frame cookie takes precedence over the sign-in cookie.
     private Row withCookieHandling(Row row) {
         if (row.rule() == AccessRule.ANYONE) return row;
         return new Row(row.methods(), row.pattern(), row.rule(), request -> {
@@ -168,8 +169,8 @@ public final class PortalPages implements Pages {
         return responses.refusal(request, status, "refused", "The request was refused", "Sign in and try again.");
     }
 
-    /// Redirects an unknown path to the configured default URL, because it may belong to the site that this host
-    /// served before.
+    /// If a default URL is configured, redirects an unknown path there. The path may belong to the website that
+    /// this host served before Carrel.
     private Answer unknownPath(Request request) {
         return defaultUrl
                 .<Answer>map(url -> PageWriter.redirect(302, url + Navigation.target(request.head())))

@@ -12,8 +12,9 @@ import org.carrel.session.access.Admission;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.session.access.Lease;
 
-/// Counts an open event stream as a connection to the session, on whichever gateway it is read. The session's node can
-/// then detect that a visitor has left, even if the app keeps no connection open.
+/// Wraps a session's event stream, so that the open stream counts as a connection to the session. This works on every
+/// gateway. When an anonymous visitor leaves, the stream closes and the session's node notices. The app itself does not
+/// need to keep a connection open.
 final class PresenceFeed implements Feed<Event> {
     private final Feed<Event> feed;
     private final Lease lease;

@@ -148,8 +148,8 @@ record ProviderPages(PageResponses responses, PortalLinks links, ProviderSignIn 
         return signIn.providerError(request, status, next, provider, problem, message, Optional.empty());
     }
 
-    /// Handles OpenID Connect Back-Channel Logout 1.0. The provider's server sends a signed token instead of a
-    /// cookie.
+    /// Handles OpenID Connect Back-Channel Logout 1.0. The request comes from the identity provider's server, not
+    /// from a browser. It is authenticated by a signed token instead of a cookie.
     Answer backChannelLogout(Request request) throws IOException, InterruptedException {
         Optional<RedirectProvider> provider =
                 providers.provider(request.head().path().substring(SIGN_OUT.length()));

@@ -7,9 +7,11 @@ import java.util.regex.Pattern;
 import org.carrel.auth.Signer;
 import org.carrel.domain.user.Owner;
 
-/// Signs and verifies the links of Carrel's "Restart" buttons on a session's origin. A browser reports such a click as
-/// coming from another site, so the link needs a signature. The signature is valid for one user and one exact URL
-/// (docs/adr/0064).
+/// Signs and verifies the links of the "Restart" buttons that Carrel shows on a session's own host.
+///
+/// These links lead to the portal, so the browser reports a click as coming from another site. The portal would
+/// normally ask for consent before starting the session. A valid signature skips that question. Each signature is valid
+/// for one user and one exact URL (docs/adr/0064).
 record RestartLinks(Signer signer, InstantSource clock) {
     private static final String PURPOSE = "restart of a session";
     private static final String PARAMETER = "carrel-restart=";

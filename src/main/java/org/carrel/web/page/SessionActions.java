@@ -17,15 +17,16 @@ import org.carrel.web.rest.SharingService;
 public record SessionActions(Starts starts, Sessions sessions, Views views, Admission admission, Audit audit) {
     /// How long a request waits for a session that is about to become ready.
     private static final Duration READY_WAIT = Duration.ofSeconds(1);
-    /// A request waits for a session only if the app typically starts within this time.
+    /// If an app's sessions typically start within this time, the HTTP request waits for the session instead of
+    /// showing the waiting page.
     private static final Duration FAST_START = READY_WAIT.dividedBy(2);
 
     SharingService sharing() {
         return new SharingService(sessions, audit);
     }
 
-    /// Waits briefly for a session that is about to be ready, such as a warm or forked session, so that the waiting
-    /// page does not flash.
+    /// If the session is about to be ready, waits briefly for it. This is typical of warm and forked sessions.
+    /// Without the wait, the waiting page would appear for only an instant.
     /// @return the session's state after the wait
     Session awaitFastStart(Session started) throws InterruptedException {
         if (!isSoonReady(started)) return started;

@@ -6,8 +6,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.carrel.domain.app.App;
 
-/// Decides when opening an app automatically starts a new session because the existing session's node is unreachable.
-/// For apps that keep files, the user must decide, because two processes could write the same files.
+/// Decides when Carrel replaces a session whose node is unreachable. If the user opens the app after that time, a new
+/// session starts automatically.
+///
+/// If the app keeps files, the user must always decide, because the old and the new session could write to the same
+/// files.
 /// @param after how long the node must be unreachable; empty disables automatic failover
 /// @param keepsFiles tests whether an app keeps files
 public record SessionFailoverRule(Optional<Duration> after, Predicate<App> keepsFiles) {

@@ -39,8 +39,8 @@ public record SessionLookup(Views views, History history, AppCatalog catalog, Us
         return views.current().session(id);
     }
 
-    /// Finds an app that other sites may embed for signed-in users. Apps that are open to visitors are excluded,
-    /// because they are embedded in visitor mode.
+    /// Finds an app that other sites may embed for signed-in users. Returns empty for an app that is open to
+    /// anonymous visitors, because a frame treats every user of such an app as a visitor.
     Optional<App> findEmbeddableApp(String id) {
         if (!AppId.isWellFormed(id)) return Optional.empty();
         return findApp(new AppId(id))
@@ -53,7 +53,8 @@ public record SessionLookup(Views views, History history, AppCatalog catalog, Us
         return findSession(id).filter(it -> AccessPolicy.owns(principal.user(), it, users));
     }
 
-    /// The live session that the key's owner has under this key.
+    /// Finds the live session with this key, provided that `AccessPolicy` confirms the key's user as the session's
+    /// owner.
     Optional<Session> findLiveSession(SessionKey key) {
         return views.current().live(key).filter(it -> AccessPolicy.owns(key.owner(), it, users));
     }

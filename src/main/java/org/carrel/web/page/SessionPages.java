@@ -15,7 +15,8 @@ import org.carrel.session.access.HandOverCodes;
 import org.carrel.session.access.Machines;
 import org.carrel.web.rest.Banners;
 
-/// Creates the pages that start, join and open sessions, and chooses between those for users, visitors and frames.
+/// Creates the pages that start, join and open sessions. Signed-in users, anonymous visitors and embedded frames have
+/// separate pages, and this class selects the right one for a request.
 public final class SessionPages {
     final ToolbarPages toolbar;
     final SessionUnavailablePages unavailable;
@@ -27,8 +28,9 @@ public final class SessionPages {
     private final OriginHandoverPages handOver;
     private final FramePages frames;
 
-    /// @param codes the handover codes for the sessions of all nodes
-    /// @param machines the cloud instances, whose origins also need a handover
+    /// @param codes the single-use codes that sign a portal user in to a session's host name, for the sessions of
+    ///     all nodes
+    /// @param machines the cloud instances. Their host names need the same kind of sign-in
     public SessionPages(
             PageResponses responses,
             PortalLinks links,
@@ -67,8 +69,10 @@ public final class SessionPages {
                 PageRoutes.page("/wait/*", AccessRule.PAGE, start::waiting));
     }
 
-    /// Handles requests from visitors and frames, which use their own cookies. The quiet handover is also handled
-    /// here, because it must never redirect to the sign-in page.
+    /// Handles requests from anonymous visitors and from frames, which do not use the portal's sign-in cookie.
+    ///
+    /// Also handles `/handover?quiet`, which signs an open page in again in the background. That request must never
+    /// be redirected to the sign-in page.
     Optional<Answer> byOtherCookie(Request request) throws InterruptedException {
         String path = request.head().path();
         if (path.equals("/handover") && OriginHandoverPages.isQuiet(request))
@@ -78,8 +82,9 @@ public final class SessionPages {
         return FramePages.handles(request) ? Optional.of(frames.portal(request)) : Optional.empty();
     }
 
-    /// Handles the pages that need no account: apps that are open to visitors, and the handover to a visitor's own
-    /// session. Inside a frame, every user of such an app is treated as a visitor.
+    /// Handles the two requests that need no account: `/app/<app>` for an app that is open to visitors, and
+    /// `/handover` for a visitor's own session. If such an app is in a frame, even signed-in users are treated as
+    /// visitors.
     private Optional<Answer> forVisitor(Request request, String path) throws InterruptedException {
         RequestHead head = request.head();
         if (path.startsWith("/app/"))

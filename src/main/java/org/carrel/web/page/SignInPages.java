@@ -39,7 +39,8 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     /// The suggested delay before retrying when the user directory is unreachable.
     static final Duration UNREACHABLE_RETRY_DELAY = Duration.ofSeconds(15);
 
-    /// The query parameter that marks a redirect from a page for which the authenticating proxy sent no user name.
+    /// The query parameter that Carrel adds to a sign-in redirect if the authenticating proxy sent no user name
+    /// with the original request.
     private static final String UNNAMED = "unnamed";
 
     /// Redirects to the sign-in page from a page that requires authentication.
@@ -66,7 +67,8 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
         return form(request, 200, next, "", out ? "signed-out" : "", "");
     }
 
-    /// Reports a proxy that identifies the user only on the sign-in page. Redirecting would cause an endless loop.
+    /// Shows an error for a reverse proxy that sends the user name only with requests to `/sign-in`. A redirect to
+    /// `next` would loop forever, because that page would redirect back to `/sign-in`.
     private Answer proxyMisconfigured(Request request, String next, String header) {
         return responses.notice(
                 request,
@@ -152,7 +154,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
         };
     }
 
-    /// Shows a confirmation page, because a GET request must not sign the user out.
+    /// Shows a page that asks the user to confirm the sign-out. A GET request must not sign the user out by itself.
     Answer offerSignOut(Request request) {
         return request.principal()
                 .<Answer>map(principal ->
@@ -192,7 +194,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
         return withHeaders(answer, auth.clearCookies(request.head()));
     }
 
-    /// Returns the URL that the page's script should open after the sign-out.
+    /// Returns a JSON response that tells the page's script which URL to open after the sign-out.
     private static Answer.Whole next(URI target) {
         return Answer.json(200, Json.bytes(Map.of("next", target.toString())));
     }
@@ -252,7 +254,8 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
         return page(request, status, facts);
     }
 
-    /// Renders the providers and the message on the server, so that the page works without JavaScript.
+    /// Renders the sign-in page. The HTML already contains the identity providers' buttons and any error message,
+    /// so that the page works without JavaScript.
     private Answer.Whole page(Request request, int status, SignInFacts facts) {
         String providers = facts.providers().stream()
                 .map(it -> "<a class=\"button plain whole\" href=\"" + PageWriter.escapeHtml(it.url()) + "\">"

@@ -39,7 +39,7 @@ import org.carrel.web.rest.QueueTickets;
 import org.carrel.web.rest.ReplaceableSessions;
 import org.carrel.web.rest.SessionRequestAudit;
 
-/// Serves `/app/<app>[/<name>]`, which starts or reopens a session, and `/wait/<id>`, which only shows the startup
+/// Serves two pages. `/app/<app>[/<name>]` starts or reopens a session. `/wait/<id>` only shows a session's startup
 /// progress.
 ///
 /// A GET request starts a session only if the user typed the URL or followed a link in the portal. A link from another
@@ -53,7 +53,8 @@ record StartPages(
         Auth auth,
         PortalSettings settings,
         MachineAppStarter machineApps) {
-    /// The parameter that selected a node in older links. It is also passed to the app.
+    /// The query parameter that older links use instead of `carrel-on` to select a node. The app receives this
+    /// parameter too.
     private static final String LEGACY_NODE_PARAMETER = "on";
     /// The path of the sessions resource, relative to the API root.
     private static final String SESSIONS = ApiProtocol.SESSIONS.substring(ApiProtocol.ROOT.length());
@@ -121,7 +122,7 @@ record StartPages(
     }
 
     /// @param title the app's title
-    /// @param key the session key; an app on cloud instances also gets one, although it has no session
+    /// @param key the session key. An app that runs on cloud instances has no sessions, but still gets a key
     private record StartTarget(String title, SessionKey key, StartAction action) {}
 
     private interface StartAction {
@@ -154,8 +155,8 @@ record StartPages(
         }
     }
 
-    /// Returns whether to start a new session although one exists on an unreachable node. This happens if the user
-    /// requested it or the failover delay has passed.
+    /// Returns whether to replace the session `existing`, whose node is unreachable, with a new session. The result
+    /// is true if the user asked for a new session or the failover delay has passed.
     private boolean shouldFailOver(Request request, Session existing, View view) {
         return request.parameters().containsKey(DeepLink.ELSEWHERE)
                 || view.unreachableSince(existing)
@@ -220,7 +221,8 @@ record StartPages(
                         .isPresent();
         Optional<NodeName> on = selectedNode(request);
         StartResult result = actions.starts().start(new SessionRequest(key, requestId, on, selection, elsewhere, true));
-        // After a restart, this node knows only that an unreachable node may have the session.
+        // If this gateway has restarted, its view lacks the sessions of unreachable nodes. Placement then reports only
+        // that such a node may have the session.
         if (result instanceof StartResult.Waiting waits
                 && waits.reason() instanceof PlacementStage.HolderUnresponsive(var nodes)
                 && nodes.stream().allMatch(node -> isFailoverDue(node, entry.app(), view)))
@@ -301,7 +303,7 @@ record StartPages(
         }
     }
 
-    /// @param here the URL that keeps the queue position
+    /// @param here the queue page's own URL. It contains the ticket that keeps the user's position in the queue
     private Answer queuePage(
             Request request,
             SessionKey key,

@@ -19,8 +19,8 @@ import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
 
-/// Serves the static web files, which are loaded once from the class path. Only the loaded files are served, so path
-/// traversal is impossible.
+/// Serves the static web files. They are read from the class path once and kept in memory. A request can only select
+/// one of these in-memory files, so path traversal is impossible.
 final class StaticFiles {
     static final String ROOT = "web/";
     private static final int MIN_GZIP_BYTES = 1024;

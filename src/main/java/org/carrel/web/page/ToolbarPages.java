@@ -33,8 +33,11 @@ import org.carrel.web.rest.ProblemResponses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves `/.carrel/…` under the URL of a session or service. For a session, this is the toolbar's files, state and
-/// actions, which affect only that session. For a service, it is the handover endpoint and Carrel's static files.
+/// Serves `/.carrel/…` under the URL of a session or service.
+///
+/// For a session, these paths provide the toolbar's files, state and actions. An action affects only that session. For
+/// a service, the paths provide Carrel's static files and the endpoint that signs a portal user in to the service's
+/// host.
 record ToolbarPages(
         SessionLookup lookup,
         SessionActions actions,
@@ -93,7 +96,8 @@ record ToolbarPages(
         return routes.answer(request, path).orElseGet(() -> wrongMethod(request, routes.methodsOf(path)));
     }
 
-    /// Serves the toolbar's files, and under `/.carrel/web/` the files of Carrel's other pages on this origin.
+    /// Serves a static file. The toolbar loads its files from `/.carrel/`. Carrel's other pages on the same host
+    /// load theirs from `/.carrel/web/`.
     private Answer file(Request request, String path) {
         String name = path.substring(1);
         String below = name.startsWith(StaticFiles.ROOT) ? name.substring(StaticFiles.ROOT.length()) : name;

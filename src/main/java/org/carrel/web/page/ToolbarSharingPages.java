@@ -16,8 +16,11 @@ import org.carrel.web.rest.ProblemResponses;
 import org.carrel.web.rest.SharingService.OfferResult;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the toolbar's sharing actions for a session's owner. `/.carrel/share` creates a link, `/.carrel/unshare`
-/// revokes a link or removes a participant, and `/.carrel/answer` approves or denies an administrator's request.
+/// Handles the toolbar's sharing actions for a session's owner:
+///
+/// - `/.carrel/share` creates a sharing link.
+/// - `/.carrel/unshare` revokes a link or removes a participant.
+/// - `/.carrel/answer` approves or denies an administrator's request to join.
 record ToolbarSharingPages(PortalLinks links, SessionActions actions) {
     private static final Set<String> PATHS = Set.of("/share", "/unshare", "/answer");
 

@@ -8,8 +8,8 @@ import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 
-/// The `state` events of one session: first the current state, then each change. The feed ends when the session
-/// disappears from the view or the user is no longer signed in. The sign-in is checked every 2 seconds.
+/// Produces the `state` events for one session's toolbar: first the current state, then each change. The feed ends when
+/// the session is no longer listed or the user is no longer signed in. The sign-in is checked every 2 seconds.
 final class ToolbarStateFeed implements Feed<Event> {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 

@@ -16,7 +16,8 @@ import org.carrel.web.page.PageFacts.AppFacts;
 import org.carrel.web.page.PageFacts.HomeFacts;
 import org.carrel.web.rest.Publishers;
 
-/// The portal pages that only show data to a signed-in user. `PortalPages` has checked each page's access rule.
+/// The read-only portal pages for signed-in users. `PortalPages` checks a page's access rule before it calls the page's
+/// handler.
 public record UserPages(
         PageResponses responses,
         PortalLinks links,

@@ -16,11 +16,13 @@ import org.carrel.base.http.RequestHead;
 import org.carrel.domain.DurationFormat;
 import org.carrel.web.page.PageFacts.VisitFacts;
 
-/// Renders the status page for visitors and frames. The page is complete without JavaScript, and then advances by
-/// reloading itself.
+/// Renders the status page for anonymous visitors and embedded frames. If JavaScript is off, the page still works, and
+/// reloads itself to show progress.
 ///
-/// Its text comes from the shared message bundles. The main line is `wait.stage.<state>` during a start and
-/// `visit.<state>` otherwise. The second line is `visit.<state>.more`, and the button label is `visit.<state>.button`.
+/// The text comes from the shared message bundles, under these keys:
+/// - main line: `wait.stage.<state>` while a session is starting, otherwise `visit.<state>`
+/// - second line: `visit.<state>.more`
+/// - button label: `visit.<state>.button`
 record VisitorPageWriter(PageWriter writer) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
     private static final String STAGE = "wait.stage.";
@@ -90,8 +92,9 @@ record VisitorPageWriter(PageWriter writer) {
                     Optional.of(new Start(elapsed, typical, fetched, eventsBase)));
         }
 
-        /// Returns the progress from 0 to 100. An estimate from the typical startup time slows down as it
-        /// approaches 100. The page's script uses the same formula.
+        /// Returns the session's startup progress, from 0 to 100. During a download, this is the download's
+        /// progress. Otherwise, it is an estimate from the typical startup time, which rises ever more slowly
+        /// toward 100. The page's script uses the same formula.
         Optional<Integer> percentDone() {
             if (start.isPresent() && start.get().fetched().isPresent())
                 return Optional.of(start.get().fetched().getAsInt());
@@ -166,7 +169,8 @@ record VisitorPageWriter(PageWriter writer) {
         return names.appendTail(text).toString();
     }
 
-    /// Returns the meta refresh tag. With JavaScript, the page polls more often instead, without reloading.
+    /// Returns the meta refresh tag that opens `next` after `pause`. If the pause is not zero, only browsers
+    /// without JavaScript use the tag. In other browsers, a script polls more often and does not reload the page.
     private static String refresh(String next, Duration pause) {
         String where = next.isEmpty() ? "" : ";url=" + escapeHtml(next);
         String meta = "<meta http-equiv=\"refresh\" content=\"" + pause.toSeconds() + where + "\">";

@@ -40,15 +40,16 @@ import org.carrel.web.rest.ProblemResponses;
 import org.carrel.web.rest.QueueTickets;
 import org.carrel.web.rest.SessionRequestAudit;
 
-/// Serves apps that are open to anonymous visitors, and gives each browser its own session.
+/// Serves apps that are open to anonymous visitors, and gives each browser its own session. An app opens in three
+/// steps:
 ///
-/// First, `GET /app/x` sets a cookie and redirects, so clients without cookies cannot start sessions. Next,
-/// `/app/x?carrel-enter` checks the visitor limits and either starts a session or queues the visitor. Finally, the
-/// session's URL shows the startup progress until the app responds. Because the visitor waits at the app's final URL, a
-/// simple reload is enough to reach the app.
+/// 1. `GET /app/x` sets a cookie and redirects to step 2. A client that does not return the cookie cannot start a
+/// session.
+/// 2. `/app/x?carrel-enter` checks the visitor limits, and then starts a session or queues the visitor.
+/// 3. The session's URL shows the startup progress. Once the app responds, reloading that URL opens the app.
 ///
-/// Inside a frame, the first response is a page that only the allowed sites may frame. On other sites, the browser
-/// blocks that page and never sends the second request.
+/// Inside a frame, step 1 returns a page instead of a redirect. Only the sites in the app's `embed` setting may frame
+/// that page. On any other site, the browser blocks the page and never reaches step 2.
 final class VisitorPages {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
@@ -107,8 +108,8 @@ final class VisitorPages {
         boolean framed = Navigation.isFrame(head);
         if (framed && sites(entry).isEmpty()) return messagePage(request, entry, "window", List.of("*"));
         Optional<Principal> visitor = auth.visitor(head);
-        // In a frame, accept the second request only from Carrel's first page. Otherwise, another site could skip that
-        // page.
+        // In a frame, accept `carrel-enter` only from Carrel's entry page. Otherwise, another site could skip that page
+        // and its framing restriction.
         boolean second =
                 request.parameters().containsKey(DeepLink.ENTER) && !(framed && Navigation.isCrossOrigin(head));
         if (visitor.isEmpty() && second) return messagePage(request, entry, "cookies", sites(entry));
@@ -191,16 +192,16 @@ final class VisitorPages {
         };
     }
 
-    /// Shows that placement is still in progress, for example in a burst of requests. No node has reported being
-    /// full yet.
+    /// Shows that Carrel is still looking for a node for the session, for example during a burst of requests. No
+    /// node has reported being full yet.
     private Answer placementPendingPage(Request request, Entry entry, RequestId ticket) {
         PageModel model = model(entry, "entering")
                 .withRefresh(enterUrl(request, entry.app(), Optional.of(ticket)), POLL_INTERVAL);
         return writer.page(request.head(), 200, model, sites(entry));
     }
 
-    /// Returns whether placement is merely slow: no node has been asked yet, or healthy nodes have not responded in
-    /// time.
+    /// Returns whether the search for a node is merely slow, rather than blocked. This is the case if no node has
+    /// been asked yet, or if all nodes with overdue responses are healthy.
     private boolean isOnlyBusy(PlacementStage stage) {
         Map<NodeName, OtherNode> others = lookup.views().current().others();
         return stage instanceof PlacementStage.Looking
@@ -210,8 +211,8 @@ final class VisitorPages {
                                 .allMatch(it -> it == null || it.state() == OtherNode.State.UP);
     }
 
-    /// Shows that the app is unavailable. The page retries, because the app's files may still be arriving or it may
-    /// be fixed soon.
+    /// Shows that the app is unavailable. The page retries automatically, because the app's files may still be
+    /// arriving, or somebody may soon fix the app.
     private Answer appUnavailablePage(Request request, Entry entry) {
         PageModel model =
                 model(entry, "closed").withRefresh(enterUrl(request, entry.app(), Optional.empty()), RETRY_INTERVAL);
@@ -249,7 +250,8 @@ final class VisitorPages {
         return PageModel.of(state, entry.app().title(), "/web");
     }
 
-    /// Redirects a visitor who opened another visitor's URL to the app, where they get their own session.
+    /// Redirects to the app's start URL, which gives the visitor a session of their own.
+    /// @param others the session that the visitor tried to open, such as another visitor's session
     Answer redirectToApp(Session others, String portal) {
         return PageWriter.redirect(302, portal + "/app/" + others.app());
     }
@@ -267,7 +269,7 @@ final class VisitorPages {
     }
 
     /// Returns the page to show when a request cannot be forwarded to a visitor's session.
-    /// @param portal the portal's origin, or an empty string on the portal's own host
+    /// @param portal the portal's web origin, or an empty string on the portal's own host
     /// @return empty if another handler should respond
     Optional<Answer> unavailablePage(
             Request request, Destination.InSession destination, Session session, ProxyFailure failure, String portal) {
@@ -305,8 +307,8 @@ final class VisitorPages {
         return writer.page(head, 200, model, sitesOf(session));
     }
 
-    /// Returns the progress of the fetching stage. In other stages, the typical startup time gives a better
-    /// estimate.
+    /// Returns the download progress if the session is in the fetching stage, and otherwise empty. In the other
+    /// stages, the app's typical startup time gives a better estimate.
     static OptionalInt percent(Progress progress) {
         return progress.stage() == Progress.Stage.FETCHING ? OptionalInt.of(progress.percent()) : OptionalInt.empty();
     }

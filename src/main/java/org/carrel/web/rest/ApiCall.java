@@ -156,7 +156,7 @@ public record ApiCall(
         return json(200, new Items<>(items));
     }
 
-    /// Starts the audit entry for an action that the caller has completed.
+    /// Creates the audit entry for an action that the API caller has completed. This method does not log the entry.
     public Audit.Entry auditEntry(Audit.EventType type) {
         return Audit.Entry.of(type, caller().user(), Audit.Entry.OK);
     }

@@ -27,8 +27,8 @@ import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
-/// Provides the REST endpoints for the app catalog. Apps whose audience does not include the caller are treated as
-/// nonexistent.
+/// Provides the REST endpoints for the app catalog. If the caller has no access to an app, the endpoints treat the app
+/// as nonexistent.
 public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts starts, ChoiceMapper choices) {
 
     public List<Route> routes() {
@@ -65,7 +65,7 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
                         .handledBy(this::logo));
     }
 
-    /// Returns the catalog entry if the app exists and the caller belongs to its audience.
+    /// Returns the app's catalog entry if the app exists and the caller may start it.
     static Optional<Entry> entryFor(Principal caller, String id, AppCatalog appCatalog) {
         if (!AppId.isWellFormed(id)) return Optional.empty();
         return appCatalog.find(new AppId(id)).filter(entry -> AccessPolicy.mayStart(caller, entry.app()));
@@ -119,8 +119,8 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
                 .with("Content-Security-Policy", "sandbox; default-src 'none'; style-src 'unsafe-inline'");
     }
 
-    /// Returns whether the request is restricted to an app that the caller manages. A manager does not have to be a
-    /// user of the app.
+    /// Returns whether `app` names an app that the caller manages. A manager does not need permission to start the
+    /// app.
     static boolean isManagedByCaller(ApiCall apiCall, Optional<String> app, AppCatalog appCatalog) {
         return appCatalog.entries().stream()
                 .map(Entry::app)
@@ -151,8 +151,8 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
                 app.audience().sharing().administrators() ? true : null);
     }
 
-    /// Returns an error message if no node is large enough for the app. For apps with choices, this is reported per
-    /// option instead.
+    /// Returns an error message if no node is large enough for the app. If the app offers choices, such as the
+    /// memory size, the result is always empty, because each option reports its own problem.
     private Optional<String> capacityProblem(App app) {
         return app.choices().offered().isEmpty() && starts.isTooLarge(app)
                 ? Optional.of("this app needs more resources than any server has; ask an administrator")

@@ -74,8 +74,8 @@ public record AuditResources(AuditTrail trail, ZoneId zone) {
                         found.unreachable().stream().map(NodeName::value).toList()));
     }
 
-    /// Parses a comma-separated list of event types. Unknown types are rejected, because a typo would otherwise
-    /// look as if no events had occurred.
+    /// Parses a comma-separated list of event types, and rejects unknown types. Otherwise, a typo would give an
+    /// empty result, as if no events had occurred.
     private static Set<String> parseEventTypes(String text) {
         List<String> types = List.of(text.split(",", -1));
         require(EVENT_TYPES.containsAll(types), "must be one or more of " + String.join(", ", EVENT_TYPES));

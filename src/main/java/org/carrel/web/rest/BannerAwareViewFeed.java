@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 
-/// A feed of views that repeats the latest view whenever the banners change. It is intended for readers that display
-/// banners together with the view.
+/// A feed of cluster snapshots (`View`) that repeats the latest snapshot whenever the banners change. Banners are the
+/// notices for all users. The repetition prompts a consumer that also displays banners to refresh them.
 public final class BannerAwareViewFeed implements Feed<View> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 

@@ -2,7 +2,8 @@ package org.carrel.web.rest;
 
 import java.util.List;
 
-/// Supplies the messages that the portal and the toolbar show to all users. A feature provides this when it opens.
+/// Supplies the messages that the portal and the toolbar show to all users. A feature provides the implementation at
+/// startup.
 @FunctionalInterface
 public interface Banners {
     Banners NONE = List::of;

@@ -10,9 +10,12 @@ import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 
-/// Converts a feed of views into events: first the full state, then the differences from the previous view. A slow
-/// reader skips views, so the feed never buffers more than the events of one view. The feed supports one reader on its
-/// own virtual thread, but any thread may call `close`.
+/// Converts a feed of cluster snapshots (`View`) into events. The first events describe the full state, and later
+/// events describe the changes.
+///
+/// The feed buffers the events of only one snapshot. If the reader is slow, intermediate snapshots are skipped.
+///
+/// The feed supports one reader on its own virtual thread. Any thread may call `close`.
 final class ChangeFeed implements Feed<Event> {
     private final Feed<View> views;
     private final Function<View, List<Event>> newEvents;
@@ -20,8 +23,9 @@ final class ChangeFeed implements Feed<Event> {
     private final ArrayDeque<Event> pending = new ArrayDeque<>();
     private boolean finished;
 
-    /// @param newEvents returns the events of a view that the reader may see and has not received yet
-    /// @param isLast tests whether the feed ends after a view
+    /// @param newEvents converts a cluster snapshot to events. It omits events that the reader has already received
+    ///     or is not allowed to see
+    /// @param isLast tests whether the feed ends after the given snapshot
     ChangeFeed(Feed<View> views, Function<View, List<Event>> newEvents, Predicate<View> isLast) {
         this.views = views;
         this.newEvents = newEvents;

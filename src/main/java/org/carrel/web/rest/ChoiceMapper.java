@@ -24,7 +24,9 @@ public record ChoiceMapper(Prices prices) {
     /// needed.
     interface Forecast extends Function<App, Optional<StartOutlook>> {}
 
-    /// @param selection the options to assume for the other choices while each choice is evaluated
+    /// Describes each option of each choice that the user has for the app.
+    /// @param selection the options that are selected so far. Each option is evaluated together with the selected
+    ///     options of the other choices
     List<ChoiceInfo> toInfo(App app, Principal principal, Selection selection, Forecast forecast) {
         return app.choices().availableTo(principal).offered().stream()
                 .map(choice -> new ChoiceInfo(

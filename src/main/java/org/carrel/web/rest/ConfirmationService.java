@@ -6,8 +6,9 @@ import org.carrel.base.http.Request;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.api.ConfirmationAnswer;
 
-/// Issues and verifies confirmations, which show that a user re-authenticated shortly before a sensitive change. Only
-/// browsers, which authenticate with a cookie, need confirmations.
+/// Issues and verifies confirmations. A confirmation is a token that proves that the user has recently
+/// re-authenticated. A browser, which authenticates with a cookie, needs a confirmation for sensitive changes. Other
+/// clients do not.
 public interface ConfirmationService {
     /// Issues a confirmation. The caller must already have verified the password.
     /// @return empty if the request does not come from a browser
@@ -15,6 +16,7 @@ public interface ConfirmationService {
 
     boolean isValid(Request request, String confirmation);
 
-    /// Returns a new sign-in cookie after a password change, which invalidates the previous cookie.
+    /// Returns a new sign-in cookie. The browser needs one after a password change, because the change invalidates
+    /// the old cookie.
     Optional<Header> renewSignIn(Request request, UserId user);
 }

@@ -3,8 +3,9 @@ package org.carrel.web.rest;
 import java.util.Optional;
 import org.carrel.base.http.Request;
 
-/// Protects against cross-site request forgery. An unsafe request that is authenticated by a cookie must have the exact
-/// `Origin` and carry a token in a header.
+/// Protects against cross-site request forgery. The check applies to requests that use an unsafe method, such as POST,
+/// and authenticate with a cookie. Their `Origin` header must match the portal exactly, and a second header must
+/// contain the CSRF token.
 public interface CsrfCheck {
     /// Returns the reason for rejecting the request, or empty if the check passes or the type of credential needs
     /// no check.

@@ -16,9 +16,11 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.InvitationAnswer;
 import org.carrel.web.api.InvitationRequest;
 
-/// Provides the REST endpoint that creates join tokens for new nodes. A node can act on behalf of every user, which
-/// exceeds the rights of a portal administrator. Tokens are therefore issued only through the node's local socket,
-/// whose callers can already read the cluster key.
+/// Provides the REST endpoint that creates the tokens with which new nodes join the cluster.
+///
+/// A node can act on behalf of every user, so a join token gives more rights than a portal administrator has. The
+/// endpoint therefore works only on the local socket of an existing node. Callers on that socket can already read the
+/// cluster key, so they gain no new rights.
 public record JoinTokenResources(JoinTokens invites, Audit audit) {
     private static final long MIN_LIFETIME_SECONDS = 60;
     private static final long MAX_LIFETIME_SECONDS = 86_400;

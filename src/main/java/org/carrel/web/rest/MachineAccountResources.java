@@ -11,8 +11,8 @@ import org.carrel.domain.user.UserId;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.MachineAccountInfo;
 
-/// Provides the REST endpoint that shows which system account would run a user's sessions on each node, even before the
-/// user's first sign-in. Nodes must respond within `TIMEOUT`.
+/// Provides the REST endpoint that shows which system account would run a user's sessions on each node. The endpoint
+/// also works for a user who has never signed in. It waits up to `TIMEOUT` for the nodes to respond.
 public record MachineAccountResources(Views views, Nodes nodes) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final String ACCOUNTS_PATH = ApiProtocol.USERS + "/{user}/accounts";

@@ -7,8 +7,8 @@ import org.carrel.base.http.Answer.Event;
 import org.carrel.cluster.view.View;
 import org.carrel.web.api.NodeInfo;
 
-/// Caches the `node` events of a view, which are the same for all readers. An event is serialized again only if its
-/// node has changed. This class is thread-safe.
+/// Caches the `node` events for the latest cluster snapshot, because all event streams send the same `node` events. An
+/// event is serialized again only if its node has changed. This class is thread-safe.
 final class NodeEvents {
     private final NodeMapper nodes;
     private volatile Snapshot last = new Snapshot(View.EMPTY, List.of());
@@ -27,7 +27,8 @@ final class NodeEvents {
         return known.view == view ? known.nodes : refresh(view);
     }
 
-    /// Recomputes the events, to include changes that are not part of the view, such as this node's apps.
+    /// Recomputes the events even if `view` is already cached. This picks up changes that a view does not contain,
+    /// such as a change to the local node's apps.
     List<Entry> refresh(View view) {
         Map<String, Entry> before = new HashMap<>();
         for (Entry entry : last.nodes) before.put(entry.node.name(), entry);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// Converts the state of nodes into its REST representation.
 public final class NodeMapper {
     private final LocalProperties local;
-    /// Caches the results for other nodes, because views arrive many times per second and rarely change those
-    /// nodes.
+    /// The last `NodeInfo` of each remote node. Cluster snapshots arrive many times per second, but a remote node
+    /// rarely changes between them.
     private volatile Map<NodeName, CachedInfo> cache = Map.of();
 
     private record CachedInfo(OtherNode node, WarmLoad warm, NodeInfo info) {}
@@ -163,7 +163,8 @@ public final class NodeMapper {
                 List.of());
     }
 
-    /// Earlier versions keep quota increases in the metadata, and other users must not see them.
+    /// Returns the node's metadata without the `grant.` entries. Earlier Carrel versions store a user's quota
+    /// increases in those entries, which other users must not see.
     private static Map<String, String> visibleMetadata(NodeFacts facts) {
         Map<String, String> shown = new TreeMap<>(facts.metadata().entries());
         shown.keySet().removeIf(key -> key.startsWith("grant."));

@@ -30,7 +30,8 @@ import org.carrel.web.api.TroubleInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Provides the REST endpoints that list, drain and remove nodes, and that list the alerts for administrators.
+/// Provides the REST endpoints that list, drain and remove nodes. Also provides the endpoint that lists alerts for
+/// administrators.
 public record NodeResources(
         Views views,
         NodeMapper mapper,

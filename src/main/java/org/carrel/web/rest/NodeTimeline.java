@@ -16,8 +16,9 @@ import org.carrel.web.api.HappenedInfo;
 import org.carrel.web.api.NodeInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Records the changes to the cluster's nodes since this node started, so that the cluster map can show past events. At
-/// most `MAX_EVENTS` events are kept, newest first. A single thread records the changes.
+/// Records changes to the cluster's nodes, such as restarts, so that the portal's cluster map can show past events.
+/// Recording begins when this process starts, and runs on a single thread. The timeline keeps at most `MAX_EVENTS`
+/// events, newest first.
 public final class NodeTimeline implements AutoCloseable {
     static final int MAX_EVENTS = 500;
 

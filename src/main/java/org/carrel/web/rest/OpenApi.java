@@ -28,7 +28,8 @@ final class OpenApi {
     private final Supplier<List<Route>> routes;
     private byte @Nullable [] document;
 
-    /// @param routes is called when the document is first requested, because most processes never need the document
+    /// @param routes supplies the route table. It is not called until the OpenAPI document is first requested,
+    ///     because most Carrel processes never serve the document
     OpenApi(String version, Supplier<List<Route>> routes) {
         this.version = version;
         this.routes = routes;

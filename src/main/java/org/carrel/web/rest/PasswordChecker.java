@@ -16,7 +16,8 @@ public interface PasswordChecker {
         /// @param principal the user, with all of the user's permissions
         record Correct(Principal principal) implements Checked {}
 
-        /// The password is correct, but is valid only in a browser in which this user is signed in.
+        /// The password is correct, but cannot be used to sign in. It only confirms sensitive changes in a
+        /// browser in which the user is already signed in.
         record ConfirmsOnly(Principal principal) implements Checked {}
 
         /// The user is unknown or the password is incorrect. The two cases are deliberately indistinguishable.

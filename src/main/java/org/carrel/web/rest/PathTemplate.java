@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A path with parameters in braces, for example `/api/v1/sessions/{id}`. A parameter matches exactly one non-empty
-/// segment without percent-encoding. No identifier in Carrel needs encoding, and a path that is never decoded cannot be
-/// interpreted in two ways.
+/// segment.
+///
+/// A percent-encoded segment never matches. No identifier in Carrel needs encoding, and decoding would allow two
+/// interpretations of one path.
 public record PathTemplate(String text) {
     List<String> segments() {
         return List.of(text.substring(1).split("/", -1));

@@ -17,8 +17,9 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.web.api.SessionGone;
 import org.carrel.web.rest.SessionMapper.Viewer;
 
-/// Computes the events that one open portal page has not received yet. The order is nodes, sessions, banners, and
-/// finally removed sessions. Only sessions that may have changed are examined. This class is not thread-safe.
+/// Computes the events that one open portal page has not received yet. Events about nodes come first, then those about
+/// sessions, banners and removed sessions. The class examines only the sessions that may have changed. It is not
+/// thread-safe.
 final class PortalChanges {
     private final SessionMapper mapper;
     private final NodeEvents nodes;
@@ -85,8 +86,10 @@ final class PortalChanges {
                 : view.table().ofOwner(viewer.principal().user());
     }
 
-    /// Returns the sessions that have changed or have a new sample. Other sessions with the same keys are included,
-    /// because they may now have a successor.
+    /// Returns the sessions whose state or usage sample has changed since the previous view.
+    ///
+    /// The result also includes all sessions that have the same session key as a changed session. The changed
+    /// session may have replaced them, which sets their `successor` field.
     private Set<SessionId> affectedSessions(View view) {
         Map<SessionId, Session> shown = visibleSessions(view);
         Set<SessionId> touched =

@@ -15,8 +15,8 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.Problem;
 import org.carrel.web.api.WaitInfo;
 
-/// Builds error responses in the problem details format (RFC 9457). A response never contains a stack trace or a
-/// workload's address. It contains the request ID, which can be looked up in the log.
+/// Builds error responses in the problem details format (RFC 9457). Each response contains the request ID, which also
+/// appears in the log. A response never contains a stack trace or the internal address of a session's process.
 public final class ProblemResponses {
     private static final String DEFAULT_TYPE = "about:blank";
     private static final String TYPE_PREFIX = "urn:carrel:";

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.Principal;
 
-/// Answers the core's questions about users who publish their own apps.
+/// Tells Carrel's core which users may publish their own apps, and where published apps are managed.
 @FunctionalInterface
 public interface Publishers {
     Publishers NONE = _ -> Optional.of("this server does not support publishing");

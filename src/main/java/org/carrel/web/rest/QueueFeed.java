@@ -12,14 +12,17 @@ import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
 import org.carrel.web.api.LineInfo;
 
-/// An event feed that keeps a user's queue position for as long as the feed is read. It emits a `waiting` event with a
-/// `LineInfo` for each change, and a final `over` event when the wait ends. The feed supports a single reader.
+/// The event feed for a user who is waiting in a queue. While the feed is being read, the user keeps the queue
+/// position.
+///
+/// Each status change produces a `waiting` event that contains a `LineInfo`. When the wait ends, the feed sends a final
+/// `over` event. The feed supports a single reader.
 public final class QueueFeed implements Feed<Event> {
     /// The status of a queued request.
     /// @param pollDelay the delay before the next poll
     public record QueueStatus(LineInfo line, Duration pollDelay) {}
 
-    /// Repeats the queued request, which also keeps its queue position.
+    /// Repeats the user's queued request. Each repetition keeps the request's position in the queue.
     @FunctionalInterface
     public interface Poller {
         /// Returns the current status, or empty if the wait has ended.

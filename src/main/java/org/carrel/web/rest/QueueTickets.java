@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.http.RequestId;
 
-/// Creates and parses the tickets that clients present to keep their queue position. A ticket is the ID of the first
-/// request, restricted to URL-safe characters.
+/// Creates and parses queue tickets. A waiting client sends its ticket with each retry to keep its queue position. The
+/// ticket is the ID of the client's first request, restricted to URL-safe characters.
 public final class QueueTickets {
     private static final Pattern TICKET_PATTERN = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -23,8 +23,8 @@ public final class QueueTickets {
         return TICKET_PATTERN.matcher(text).matches() ? Optional.of(new RequestId(text)) : Optional.empty();
     }
 
-    /// Parses a ticket strictly, for places where the text could instead be an app's own parameter. Such a value
-    /// must not be mistaken for a ticket, because a ticket starts a session only once.
+    /// Parses a ticket from a query parameter that may belong to the app instead. A ticket can start only one
+    /// session. If the app's value were taken for a ticket, a link with that value would therefore work only once.
     /// @return empty if the text does not look like a generated request ID
     public static Optional<RequestId> parseStrictly(String text) {
         return REQUEST_ID_PATTERN.matcher(text).matches() ? parse(text) : Optional.empty();

@@ -31,8 +31,8 @@ import org.carrel.web.api.QuotaInfo.BudgetInfo;
 import org.carrel.web.api.QuotaInfo.GrantInfo;
 import org.carrel.web.api.QuotaInfo.LimitInfo;
 
-/// Computes users' limits and current usage from the quota rules, grants, sessions and the ledger. An instance is used
-/// for a single response, because it caches ledger queries.
+/// Computes users' limits and current usage from the quota rules, temporary quota increases, sessions and the usage
+/// ledger. An instance caches its ledger queries, so each response needs a new instance.
 final class QuotaMapper {
     private final AppCatalog appCatalog;
     private final View view;
@@ -41,12 +41,13 @@ final class QuotaMapper {
     private final Instant now;
     private final CalendarWeek week;
     private final List<Grant> grants;
-    /// Caches the time that each user has used, by app. The empty key holds the totals across all apps.
+    /// Caches this week's session time, by app and then by user name. The empty app key holds each user's total
+    /// across all apps.
     private final Map<Optional<AppId>, Map<String, Duration>> used = new HashMap<>();
     private final Set<NodeName> unreachableNodes = new HashSet<>();
 
-    /// @param grants all grants, including expired ones
-    /// @param userFilter the only user who will be queried, or empty if several users will be queried
+    /// @param grants all temporary quota increases, including expired ones
+    /// @param userFilter the only user whose quota is needed, or empty if the quotas of several users are needed
     QuotaMapper(
             AppCatalog appCatalog,
             View view,
@@ -63,7 +64,7 @@ final class QuotaMapper {
         this.grants = grants.stream().filter(grant -> grant.isValidAt(now)).toList();
     }
 
-    /// Returns the users who have a live session, a grant or recorded usage this week.
+    /// Returns the users who have a live session, a temporary quota increase, or recorded usage this week.
     Set<UserId> users() throws IOException, InterruptedException {
         Set<UserId> users = new HashSet<>();
         for (Session session : view.sessions().values())
@@ -79,7 +80,7 @@ final class QuotaMapper {
         for (AppCatalog.Entry entry : appCatalog.entries()) {
             if (entry.app().service().isPresent()) continue;
             Allowance allowance = appCatalog.allowance(entry.app(), user).with(grants, user, now);
-            for (Limit limit : allowance.limits()) limits.put(limit.counted(), limit.most());
+            for (Limit limit : allowance.limits()) limits.put(limit.scope(), limit.max());
             for (Budget budget : allowance.budgets()) budgets.put(budget.app(), budget.weekly());
         }
         List<LimitInfo> sessions = new ArrayList<>();

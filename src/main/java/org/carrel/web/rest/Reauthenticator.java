@@ -9,9 +9,10 @@ import org.carrel.domain.user.Principal;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.PasswordChecker.Checked;
 
-/// Re-authenticates callers who create tokens or change users or published apps. The request must contain either the
-/// password or a confirmation that the page obtained in the last few minutes. See
-/// docs/adr/0012-reauthentication.md.
+/// Re-authenticates a caller before a sensitive action: creating a token, changing a user, or changing a published app.
+///
+/// The request must contain the password or a confirmation token. A portal page receives that token when the user
+/// re-authenticates, and can use it for a few minutes. See docs/adr/0012-reauthentication.md.
 public final class Reauthenticator {
     private static final int MAX_CREDENTIALS_LENGTH = 1024;
 

@@ -8,12 +8,14 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.web.api.Problem.OwnSession;
 
-/// Finds the sessions that a user who has reached a session limit could stop in order to start another session.
+/// Suggests sessions to stop when a user has reached a session limit. Stopping one of them makes room for a new
+/// session.
 public final class ReplaceableSessions {
     private ReplaceableSessions() {}
 
     /// @param requested the key of the session that cannot start
-    /// @return the sessions, oldest first, or an empty list if stopping a session would not help
+    /// @return the sessions that the user could stop, oldest first. If stopping a session would not help, the list
+    ///     is empty
     public static List<OwnSession> of(QuotaExceeded quotaExceeded, SessionKey requested, View view) {
         if (quotaExceeded instanceof QuotaExceeded.Time) return List.of();
         return view.reachableSessions()

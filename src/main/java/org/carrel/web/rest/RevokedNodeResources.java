@@ -11,8 +11,8 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.ShutOutInfo;
 
-/// Provides the REST endpoints that list revoked nodes and readmit them. Revoking a node is an option of removing it;
-/// see `NodeResources`.
+/// Provides the REST endpoints that list revoked nodes and readmit them to the cluster. To revoke a node, an
+/// administrator removes it with the option `revoke`; see `NodeResources`.
 public record RevokedNodeResources(NodeRevocationService revocations, Audit audit) {
 
     public List<Route> routes() {

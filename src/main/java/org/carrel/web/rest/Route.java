@@ -156,7 +156,7 @@ public record Route(
             return answers(status, new Shape.Record(type), description);
         }
 
-        /// Declares the response that `ApiCall.items` creates.
+        /// Declares a 200 response of the form `{items: [...]}`, as created by `ApiCall.items`.
         public Builder answersList(Class<?> itemType, String description) {
             return answers(200, new Shape.ListOf(itemType), description);
         }

@@ -8,8 +8,8 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
 import org.jspecify.annotations.Nullable;
 
-/// Parses and validates the app options that a caller selected. An option that is not available to the caller is
-/// rejected with status 400 and a list of the available options.
+/// Parses and validates the app options that an API caller selected, such as `size=large`. If an option is not
+/// available to the caller, the request fails with status 400, and the error lists the available options.
 final class SelectionParser {
     private SelectionParser() {}
 

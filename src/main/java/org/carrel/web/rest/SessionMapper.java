@@ -119,8 +119,8 @@ public record SessionMapper(
                 orNull(end.flatMap(it -> lastLines(it, session, viewer))));
     }
 
-    /// Returns the session that replaced the given session. This happens when a node becomes unreachable and the
-    /// user starts the app again on another node.
+    /// Returns the ID of the session that replaced `session`, if any. A session is replaced when its node becomes
+    /// unreachable and the user starts the app again on another node.
     private static Optional<SessionId> successor(Session session, View view) {
         if (!session.state().isLive()
                 || view.session(session.id()).filter(it -> it.state().isLive()).isEmpty()) return Optional.empty();

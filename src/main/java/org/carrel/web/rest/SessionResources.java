@@ -234,8 +234,9 @@ public record SessionResources(
         return answer;
     }
 
-    /// Returns whether the requested node is unknown. This is checked only after a start has failed, because a node
-    /// that has just started does not know all other nodes yet.
+    /// Returns whether the node name in a session request is unknown. Shortly after startup, this gateway does not
+    /// know all nodes yet, so an early check could reject a valid name. The check therefore runs only after the
+    /// session request has failed.
     private boolean isUnknown(@Nullable String node) {
         return node != null && NotFoundErrors.findNode(views.current(), node).isEmpty();
     }

@@ -17,8 +17,8 @@ import org.carrel.web.api.ShareRequest;
 import org.carrel.web.api.SharingInfo;
 import org.carrel.web.rest.SharingService.OfferResult;
 
-/// Provides the REST endpoints for sharing sessions. Administrators request access through these endpoints, whereas
-/// other users join by opening a share link in a browser.
+/// Provides the REST endpoints for sharing sessions. Administrators also use these endpoints to ask to join a session.
+/// Other users join by opening a share link in a browser.
 public record SharingResources(SharingService sharingService, Views views, SessionMapper mapper) {
     private static final String SHARING = SessionResources.SESSION_PATH + "/sharing";
     private static final String LINKS = SHARING + "/links";

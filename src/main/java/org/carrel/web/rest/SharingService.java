@@ -84,8 +84,8 @@ public record SharingService(Sessions sessions, Audit audit) {
         return answer;
     }
 
-    /// Removes a user who is signing out from the sessions of other users. Unreachable nodes are skipped, so that
-    /// they do not delay the sign-out.
+    /// Removes the user from all sessions that the user has joined as a participant. This runs when the user signs
+    /// out. Sessions on unreachable nodes are skipped, so that they do not delay the sign-out.
     public void leaveAll(UserId user, View view, RequestHead head) throws InterruptedException {
         List<Session> joined = view.reachableSessions()
                 .filter(session -> session.state() instanceof SessionState.Ready

@@ -103,8 +103,8 @@ public final class TicketResources {
         streamCounts.computeIfPresent(ticket, (_, count) -> count > 1 ? count - 1 : null);
     }
 
-    /// Handles a page that was closed or is reloading. The queue position is given up unless the page reconnects in
-    /// time.
+    /// Runs when a queue page disconnects, because the user closed or reloaded it. If the page does not reconnect
+    /// within `RECONNECT_GRACE_PERIOD`, the user loses the queue position.
     private void onDisconnect(Ticket ticket) {
         release(ticket);
         Threads.start("left-the-line", () -> {

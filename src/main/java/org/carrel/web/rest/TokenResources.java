@@ -133,7 +133,7 @@ public record TokenResources(TokenService tokens, Publishers publishers, CsrfChe
         return ApiCall.json(201, created);
     }
 
-    /// Registers a token that a command generated and that the user approved in a browser.
+    /// Registers a token that a command-line client generated. The user has approved the token in a browser.
     private TokenAnswer register(UserId user, Set<Scope> scopes, Duration lifetime, String digest, ApiCall apiCall) {
         return tokens.register(user, scopes, lifetime, requireValidDigest(digest, apiCall))
                 .orElseThrow(() ->

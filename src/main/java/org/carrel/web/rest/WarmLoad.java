@@ -8,14 +8,15 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Draining;
 
-/// The resources that the warm sessions of one node hold. A node excludes warm sessions from its reported load, because
-/// they are stopped when users need the capacity. The values are therefore computed from the session list, which nodes
-/// of every version report.
+/// The number of warm (pre-started, unassigned) sessions on one node, and the resources that they hold.
+///
+/// A node's load report leaves out warm sessions, because they stop when users need the capacity. These values come
+/// from the node's session list instead. Every Carrel version reports that list.
 record WarmLoad(int sessions, Resources held) {
     static final WarmLoad NONE = new WarmLoad(0, Resources.NONE);
 
-    /// Returns the warm load of each node. Sessions that are stopping are excluded, because their capacity is
-    /// already assigned to a user.
+    /// Adds up the warm sessions of each node. A warm session that is stopping does not count, because its capacity
+    /// is already assigned to a user.
     static Map<NodeName, WarmLoad> byNode(View view) {
         return view.table()
                 .warm()

@@ -25,7 +25,8 @@ import org.carrel.web.api.WrittenFilesInfo.Report;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
-/// Lets an app's managers list and download the files that its sessions wrote to their working copies.
+/// Provides the REST endpoints that list and download the files that sessions wrote to their working copies of an app's
+/// directory. The endpoints are for the app's managers.
 public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes, Audit audit) {
     private static final String PATH = ApiProtocol.APPS + "/{id}/written-files";
     private static final int MAX_PIECES = 100;

@@ -41,8 +41,8 @@ public final class OutboundHttp {
         this.environment = environment;
     }
 
-    /// Sends the request with a new client, so that a new CA certificate applies without a restart. Requests are
-    /// rare enough for this.
+    /// Sends the request. Each call creates a new HTTP client, so that a new CA certificate applies without
+    /// restarting Carrel. Requests are rare, so the cost is acceptable.
     /// @throws IOException if the request fails; the message names the server but not the path, because a webhook's
     ///     path is a secret
     public HttpResponse<String> send(HttpRequest request) throws IOException {
@@ -70,7 +70,8 @@ public final class OutboundHttp {
         }
     }
 
-    /// @return empty to leave the choice to Java's own proxy properties
+    /// Returns the proxy that the environment variables specify for the target. If the result is empty, Java's own
+    /// proxy properties apply.
     Optional<WebProxy> proxyFor(URI target) {
         String host = target.getHost().toLowerCase(Locale.ROOT);
         if (LOOPBACK.matcher(host).matches() || System.getProperty(target.getScheme() + ".proxyHost") != null)

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 
-/// Decodes the text form that `age --armor` writes: lines of Base64 between two marker lines. The content is
-/// authenticated after decoding, so this class does not need to detect changes.
+/// Decodes the text form that `age --armor` writes: lines of Base64 between two marker lines. This class need not
+/// detect tampering, because decryption authenticates the decoded data.
 final class AgeArmorDecoder extends InputStream {
     private static final byte[] BEGIN = "-----BEGIN AGE ENCRYPTED FILE-----".getBytes(StandardCharsets.US_ASCII);
 
@@ -28,7 +28,8 @@ final class AgeArmorDecoder extends InputStream {
         return input;
     }
 
-    /// Ends at the second marker line, whose letters would otherwise be decoded.
+    /// Reports the end of the stream at the `-----END` line. The letters of that line would otherwise be decoded as
+    /// Base64.
     @Override
     public int read() throws IOException {
         int next = hasEnded ? -1 : source.read();

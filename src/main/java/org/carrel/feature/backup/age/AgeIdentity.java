@@ -7,7 +7,8 @@ public sealed interface AgeIdentity {
     /// Limits the scrypt work factor, so that a crafted file cannot demand more than 1 GiB of memory.
     int MAX_SCRYPT_LOG_N = 20;
 
-    /// Returns the file key, or empty if the stanza is for another recipient or the secret is incorrect.
+    /// Decrypts the file key from one entry (stanza) of the age header. Returns empty if the entry is for another
+    /// recipient or the secret is incorrect.
     Optional<byte[]> unwrap(AgeStanza stanza);
 
     record SecretKey(AgeKey key) implements AgeIdentity {

@@ -58,7 +58,7 @@ public final class AgeInputStream extends BulkInputStream {
         static Header read(InputStream input) throws IOException {
             StringBuilder signed = new StringBuilder(readLine(input));
             if (!signed.toString().equals(AgeOutputStream.VERSION))
-                throw new IOException("the file was not encrypted by age or Carrel");
+                throw new IOException("the file was not encrypted by Carrel or the `age` command");
             List<AgeStanza> stanzas = new ArrayList<>();
             try {
                 for (String line = readLine(input); ; line = readLine(input)) {

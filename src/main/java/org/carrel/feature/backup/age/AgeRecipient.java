@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import org.bouncycastle.crypto.generators.SCrypt;
 import org.carrel.base.RandomBytes;
 
-/// The public key or passphrase for which a file is encrypted. The recipient wraps the file key, so that only the
-/// holder of the matching secret can recover that key.
+/// The public key or passphrase for which a file is encrypted. Each file has a random key, which `wrap` encrypts for
+/// the recipient. Only the matching secret key or passphrase can recover the file's key.
 public sealed interface AgeRecipient {
     /// The base-2 logarithm of the scrypt work factor. Each passphrase guess needs 128 MiB of memory. The `age`
     /// command accepts values up to 22.

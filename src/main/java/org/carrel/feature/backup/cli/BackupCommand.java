@@ -119,7 +119,8 @@ public final class BackupCommand extends ApiCommand {
         printJson(Map.of("file", file.toString(), "bytes", Files.size(file), "missing", missing));
     }
 
-    /// The file gets its final name only when it is complete.
+    /// Downloads and encrypts the backup. The file has the suffix `.part` until it is complete.
+    /// @return a message for each item that is not in the backup
     private List<String> write(ApiClient client, AgeRecipient lock) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".part");
         Files.deleteIfExists(unfinished);

@@ -20,8 +20,10 @@ import org.carrel.feature.backup.service.BackupArchive.Checked;
 import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
 import org.carrel.feature.backup.service.PartNames;
 
-/// An encrypted backup with the secret that opens it, for `carrel backup --verify` and `carrel restore`. The file is
-/// opened only once, because a restore reads it again after giving up root.
+/// An encrypted backup file and the secret that decrypts it, for `carrel backup --verify` and `carrel restore`.
+///
+/// The file stays open between reads. A restore drops root privileges partway through, and might then be unable to
+/// reopen the file.
 public final class BackupFile implements AutoCloseable {
     private static final int MAX_KEY_BYTES = 64 << 10;
 
@@ -35,7 +37,7 @@ public final class BackupFile implements AutoCloseable {
         this.channel = FileChannel.open(file);
     }
 
-    /// Asks for the passphrase if the backup needs one and no file is given.
+    /// Opens a backup file. If the backup needs a passphrase and `passphrase` is empty, prompts the user.
     public static BackupFile open(
             Path file, Optional<Path> key, Optional<Path> passphrase, CommandEnvironment environment)
             throws IOException {

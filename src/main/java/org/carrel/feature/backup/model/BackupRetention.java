@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Decides which scheduled backups to delete. Besides the newest ones, it keeps:
+/// Decides which scheduled backups to delete. These backups are kept:
+/// * the configured number of newest backups
+/// * the newest complete backup
+/// * any later backup whose completeness is unknown
+/// * the newest backup that contains all nodes and home directories, even if some files are missing
 ///
-/// - the newest complete backup, and every later backup that may be complete;
-/// - the newest backup that contains all nodes and homes. One permanently unreadable file makes every backup
-///   incomplete, and the last backup of a failed node must survive in that case too.
+/// One permanently unreadable file makes every backup incomplete. Even then, the last rule preserves the final backup
+/// of a failed node.
 public final class BackupRetention {
     private BackupRetention() {}
 

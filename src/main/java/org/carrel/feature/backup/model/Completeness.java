@@ -5,8 +5,8 @@ public enum Completeness {
     COMPLETE,
     /// Every node and every home is included, but some files could not be read.
     FILES_MISSING,
-    /// A whole node, home or other part is missing.
+    /// A whole node, home directory or other part of the backup is missing.
     PARTS_MISSING,
-    /// The result was not recorded, because an older version made the backup or the record was lost.
+    /// No result is recorded. Either an older Carrel version made the backup, or the record was lost.
     UNKNOWN
 }

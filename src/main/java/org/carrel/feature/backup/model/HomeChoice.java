@@ -18,9 +18,10 @@ public record HomeChoice(NodeName current, List<NodeName> setAside) {
         setAside = List.copyOf(setAside);
     }
 
-    /// Selects the directory on the recorded home node, or the largest directory if that node has none.
+    /// Selects the directory on the user's recorded home node. If there is no such directory, selects the largest
+    /// one.
     /// @param directories the user's directories; must not be empty
-    /// @param recorded the node on which the cluster had recorded the user's home
+    /// @param recorded the user's home node according to the cluster's records
     public static HomeChoice of(List<Directory> directories, Optional<NodeName> recorded) {
         List<Directory> bestFirst = directories.stream()
                 .sorted(Comparator.comparing((Directory it) -> !recorded.equals(Optional.of(it.node())))

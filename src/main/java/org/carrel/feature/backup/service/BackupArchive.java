@@ -31,8 +31,8 @@ import org.carrel.base.json.Json;
 /// Parts are split into pieces because tar needs an entry's size in advance, and the size of a home is not known until
 /// it has been read. Extracting to standard output joins the pieces: `tar xzOf FILE n1/homes/ada.tar | tar t`.
 public final class BackupArchive {
-    /// Format 2 has the same layout as format 1. The higher number prevents versions without a replicated store
-    /// from restoring the backup.
+    /// The version of the backup format. Formats 1 and 2 have the same layout. The number was raised so that old
+    /// Carrel releases, which have no replicated store, refuse the backup.
     static final int FORMAT = 2;
     static final String MANIFEST = "manifest.json";
     static final String END = "end.json";
@@ -48,7 +48,8 @@ public final class BackupArchive {
     /// Describes one node in the backup.
     /// @param settings the absolute path of the node's settings file
     /// @param state the absolute path of the node's state directory
-    /// @param parts the parts that the node announced. `Trailer` lists the parts that were received
+    /// @param parts the parts that the node offered, such as `ledger.db`. `Trailer` lists the parts that actually
+    ///     arrived
     public record NodeEntry(String name, String version, String settings, String state, List<String> parts) {}
 
     /// The last entry of an archive.
@@ -56,8 +57,8 @@ public final class BackupArchive {
     /// @param missing a message for each item that is not in the backup
     public record Trailer(List<CompletePart> parts, List<String> missing) {}
 
-    /// A part that was received completely.
-    /// @param name the name of the part, prefixed with the name of its node
+    /// A part of the backup that arrived completely.
+    /// @param name the node name and the part name, such as `n1/ledger.db`
     /// @param sum the SHA-256 checksum in hexadecimal
     public record CompletePart(String name, long bytes, String sum) {}
 
@@ -66,7 +67,7 @@ public final class BackupArchive {
 
     /// Receives the parts in the order of the archive.
     public interface PartConsumer {
-        /// @param part the name of the part, prefixed with the name of its node
+        /// @param part the node name and the part name, such as `n1/ledger.db`
         /// @param from the part's content. Any content that is left unread is skipped
         void accept(String part, InputStream from) throws IOException, InterruptedException;
     }
@@ -123,7 +124,7 @@ public final class BackupArchive {
         return Json.readResponse(bytes, type);
     }
 
-    /// Joins the pieces of one part.
+    /// Reads the consecutive tar entries of one backup part as a single stream.
     private static final class PartInput extends BulkInputStream {
         private final TarArchiveInputStream tar;
         private final String name;

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// Makes a backup whenever one is due, and then deletes the expired ones. All state is in the `BackupDirectory`.
 public final class BackupScheduler implements AlertSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
-    /// Gives this node time to join its cluster.
+    /// The delay between startup and the first check for a due backup. It gives this node time to join its cluster.
     private static final Duration INITIAL_DELAY = Duration.ofMinutes(5);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.carrel.config.Settings;
 import org.carrel.server.host.StateDirectory;
 
-/// Decides which files of this node are backed up: every file that the settings name, and everything in the state
-/// directory that is not excluded here. A new feature's files are therefore included without any change to this class.
+/// Decides which files of this node are backed up. The backup includes every file that the settings refer to. It also
+/// includes the whole state directory, except the paths in `EXCLUDED`. A new feature's state is therefore backed up
+/// without any change to this class.
 public final class BackupScope {
     /// The paths that are not backed up, as glob patterns relative to the state directory.
     private static final List<PathMatcher> EXCLUDED = Stream.of(
@@ -47,7 +48,8 @@ public final class BackupScope {
 
     private final Path state;
     private final Path clusterKey;
-    /// The settings may place these inside the state directory or inside an app's directory.
+    /// Configurable directories to skip, such as the run directory. They may be located inside a directory that is
+    /// backed up, such as the state directory or an app's directory.
     private final Set<Path> excludedDirectories = new HashSet<>();
 
     public BackupScope(Settings settings) {
@@ -62,7 +64,8 @@ public final class BackupScope {
 
     /// @param configuredPaths the files and directories that the settings name
     public FilesPart files(Collection<Path> configuredPaths) throws IOException {
-        // Listing the entries one by one makes the backup follow those that are links to another disk.
+        // List the entries individually. An entry may be a link to another disk, and the backup follows only listed
+        // links.
         Stream<Path> ofState = stateEntries().stream().filter(path -> !isExcluded(path));
         return new FilesPart(
                 Stream.concat(configuredPaths.stream(), ofState).sorted().toList(),

@@ -6,12 +6,13 @@ import org.carrel.base.json.RequiredFields;
 
 /// Provides one node's data for a backup, either locally or over a peer connection. Every method may block.
 ///
-/// The collecting node lists the parts with `content`. It then calls `open` for each part and reads it piece by piece.
+/// The data consists of parts, such as the ledger or one home directory. The caller lists the parts with `content`,
+/// opens each part with `open`, and reads it with `piece`.
 public interface BackupService {
     /// The maximum size of a piece.
     int MAX_PIECE_BYTES = 1 << 20;
 
-    /// The maximum number of parts of one node, which allows one for each user's home and a few more.
+    /// The maximum number of backup parts per node. This allows one part per home directory, plus a few others.
     int MAX_PARTS = 25_000;
 
     Content content() throws IOException, InterruptedException;
@@ -23,9 +24,9 @@ public interface BackupService {
     /// @throws IOException if the call fails or too many parts are open
     String open(String part) throws IOException, InterruptedException;
 
-    /// Returns the next piece, or repeats the previous one. If the disk delivers nothing for several seconds, the
-    /// piece is empty and more pieces follow.
-    /// @param number the piece's number, starting at 0
+    /// Returns one piece of an open backup part. Only the next piece or the most recent piece can be requested. If
+    /// the disk delivers nothing for several seconds, the piece is empty, and the caller must keep reading.
+    /// @param number the piece's sequence number, starting at 0
     Piece piece(String handle, long number) throws IOException, InterruptedException;
 
     /// @param version the node's Carrel version
@@ -40,10 +41,11 @@ public interface BackupService {
         }
     }
 
+    /// One piece of a backup part. Only the last piece has `sum` and `missing`.
     /// @param bytes at most `MAX_PIECE_BYTES` bytes
     /// @param last whether this is the last piece
-    /// @param sum the hex SHA-256 of the whole part in the last piece, otherwise empty
-    /// @param missing in the last piece, one message for each item that could not be read
+    /// @param sum the SHA-256 checksum of the whole part, in hex
+    /// @param missing one message for each item that could not be read
     @RequiredFields
     record Piece(byte[] bytes, boolean last, String sum, List<String> missing) {
         public Piece {

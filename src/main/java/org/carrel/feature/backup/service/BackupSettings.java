@@ -13,8 +13,7 @@ import org.carrel.feature.backup.age.AgeRecipient;
 
 /// The settings for scheduled backups.
 /// @param to the directory to which backups are written
-/// @param recipient the public key with which backups are encrypted, so that the node that creates them cannot read
-///     them
+/// @param recipient the public key that encrypts the backups. The node cannot decrypt its backups with this key
 /// @param at the time of day, in this machine's time zone
 /// @param every the interval between backups, from 1 hour to 31 days, counted from `at`
 /// @param keep the number of recent backups to keep

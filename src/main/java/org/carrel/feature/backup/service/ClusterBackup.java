@@ -45,13 +45,13 @@ import org.carrel.feature.backup.service.BackupService.Content;
 public record ClusterBackup(
         Views views, Nodes nodes, Supplier<HomeLocations> locations, Optional<KeyPart> key, InstantSource time)
         implements BackupScheduler.Writer {
-    /// The maximum number of messages about missing parts and, separately, about missing files. The limit keeps
-    /// `end.json` within the size that `BackupArchive` reads.
+    /// The maximum number of messages about missing backup parts. The same limit applies to missing files. More
+    /// messages could make `end.json` too large for `BackupArchive` to read.
     static final int MAX_MISSING = 1_000;
 
     private static final int MAX_NAMED_USERS = 20;
-    /// A node's remaining parts are skipped after it has failed to respond this many times in a row, because each
-    /// failed part can take minutes.
+    /// If a node fails to respond this many times in a row, the backup skips the rest of that node's data. Each
+    /// further attempt could take minutes.
     private static final int MAX_UNANSWERED = 3;
 
     @Override
@@ -122,8 +122,8 @@ public record ClusterBackup(
             complete.add(new CompletePart(BackupArchive.KEY, bytes.size(), sum));
         }
 
-        /// Asks each node for its list of parts, starting with this node. Shared homes are taken from the first
-        /// node that has them.
+        /// Asks each node which backup parts it has, starting with the local node. Home directories on a shared
+        /// file system are listed only for the first node that has them.
         private Map<NodeName, Content> contents() throws InterruptedException {
             View view = views.current();
             List<NodeName> names =
@@ -212,9 +212,12 @@ public record ClusterBackup(
                     + " were not backed up, because they are on a node that could not be backed up: " + node));
         }
 
-        /// Reports homes that are assigned to a node but do not exist on it. This is normal if the user's first
-        /// session never started. A home is therefore reported only if the node knows that it existed, or if
-        /// most of the node's homes are absent, as on a new disk.
+        /// Reports the home directories that should be on `node` but are missing.
+        ///
+        /// A missing directory is normal if the user's first session never started. It is therefore reported in
+        /// only two cases:
+        /// * The node knows that the directory once existed.
+        /// * Most of the node's home directories are missing, as on a new disk.
         private void reportAbsentHomes(NodeName node, Content content, HomeLocations atStart)
                 throws InterruptedException {
             HomeLocations now = locations.get();
@@ -239,9 +242,10 @@ public record ClusterBackup(
                         + " were not backed up, because they are missing on " + node);
         }
 
-        /// Returns whether a part that was not announced is empty. The part may exist, because the home of a
-        /// system account can be announced under the account's name. The whole part is read, so that the node
-        /// can close it.
+        /// Downloads a home directory that the node did not list, and returns whether the download is empty.
+        /// The directory may exist, because the node can list it under the user's system account instead.
+        ///
+        /// This method reads to the end, so that the node can close the download.
         private boolean isEmpty(NodeName node, String part) throws IOException, InterruptedException {
             PartDownload download = new PartDownload(nodes.at(node).api(BackupService.class), part);
             boolean isEmpty = true;
@@ -255,8 +259,8 @@ public record ClusterBackup(
                 }
         }
 
-        /// Reports homes that moved during the backup. Such a home may have left its old node before that node
-        /// was read, and its new node did not announce it.
+        /// Reports the home directories that moved to another node during the backup. The backup can miss such
+        /// a directory twice: the old node no longer has it, and the new node had not listed it yet.
         private void reportHomesMovedSince(HomeLocations before) {
             HomeLocations now = locations.get();
             List<Owner> moved = before.entries().keySet().stream()

@@ -27,13 +27,14 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
-/// A tar archive of files and directories under their absolute names. A file that is replaced atomically is included in
-/// either its old or its new state. A file that grows is included up to the length that it had when it was opened. A
-/// file that cannot be read is reported and does not affect the others.
-/// @param paths the absolute paths to include. Symbolic links among them are followed, and paths that do not exist are
-///     ignored
+/// Writes files and directories to a tar archive under their absolute paths.
+/// * If a file is replaced atomically meanwhile, the archive has either its old or its new content.
+/// * If a file grows after it was opened, the added bytes are left out.
+/// * If a file cannot be read, it is reported and the backup continues.
+///
+/// @param paths the absolute paths to include. A listed symbolic link is followed. A missing path is ignored
 /// @param excluded selects the files and directories below `paths` to omit
-/// @param secret a directory that is omitted even if one of `paths` or a link leads to it
+/// @param secret a directory that is always omitted, even if `paths` or a link leads to it
 public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Path> secret) implements BackupPart {
     private static final int MAX_MISSING = 100;
 
@@ -139,8 +140,8 @@ public record FilesPart(List<Path> paths, Predicate<Path> excluded, Optional<Pat
                 tar.write(buffer, 0, (int) Math.min(left, buffer.length));
         }
 
-        /// Runs a read operation and reports its failure as a missing file. Writes do not use this method, so a
-        /// write error still fails the whole part.
+        /// Runs a read operation. If it fails, reports the file as missing from the backup and returns empty.
+        /// Writes do not use this method, because a write error must fail the whole tar archive.
         private <T> Optional<T> tryRead(Path path, Read<T> read) {
             try {
                 return Optional.of(read.run());

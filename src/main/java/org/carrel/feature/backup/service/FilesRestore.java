@@ -26,11 +26,12 @@ import org.carrel.base.file.FileModes;
 ///     root's writes
 public record FilesRestore(
         Predicate<Path> kept, String renameSuffix, boolean restoresOwners, IntPredicate trustedUids) {
-    /// Linux has the same limit. See path_resolution(7).
+    /// The maximum number of symbolic links to follow in one path. Linux has the same limit; see
+    /// path_resolution(7).
     private static final int MAX_LINKS = 40;
 
     /// @param replaced the number of existing files that were renamed
-    /// @param refused  the untrusted links below which nothing was restored
+    /// @param refused the symbolic links that belong to untrusted users. Nothing was restored below these links
     public record Result(int replaced, List<Path> refused) {}
 
     public Result restore(InputStream from) throws IOException {
@@ -51,7 +52,8 @@ public record FilesRestore(
         return new Result(replaced, List.copyOf(refused));
     }
 
-    /// Returns the first untrusted link in the path of a directory. The targets of trusted links are checked too.
+    /// Returns the first symbolic link in the directory's path that belongs to an untrusted user. If a link is
+    /// trusted, the path of its target is checked too.
     private Optional<Path> untrustedLink(Path directory, int followed) throws IOException {
         Path step = Path.of("/");
         for (Path name : directory) {

@@ -17,11 +17,11 @@ import org.carrel.feature.backup.model.HomeChoice;
 import org.carrel.feature.backup.model.HomeChoice.Directory;
 import org.carrel.launch.storage.HomeFiles;
 
-/// Restores home directories from a backup. No directory that contains files is discarded: it either becomes the home
-/// or is set aside.
+/// Restores home directories from a backup. No directory that contains files is discarded. It either becomes the user's
+/// home directory or is kept under another name.
 ///
-/// An archive can only be read from start to end, so restoring several nodes takes up to three passes: `Survey.add`,
-/// `restoreOutdated` and `restoreCurrent`. A single node needs only the last one.
+/// An archive can only be read from start to end. Restoring several nodes therefore takes up to three passes:
+/// `Survey.add`, `restoreOutdated` and `restoreCurrent`. Restoring a single node needs only `restoreCurrent`.
 public final class HomeRestore {
     private final HomeFiles files;
     private final RestoredOwners owners;
@@ -32,7 +32,9 @@ public final class HomeRestore {
     private final List<SetAside> setAside = new ArrayList<>();
     private int restored;
 
-    /// @param from the node in the backup that had the directory, or empty if it was already on this machine
+    /// A user's directory that the restore kept under another name.
+    /// @param from the backed-up node that had the directory. Empty if the directory was on this machine before the
+    ///     restore
     public record SetAside(Owner owner, Optional<NodeName> from) {}
 
     /// @param restored the number of homes that were restored
@@ -75,7 +77,7 @@ public final class HomeRestore {
         return choices.values().stream().anyMatch(choice -> !choice.setAside().isEmpty());
     }
 
-    /// Unpacks a directory that is not the user's current home, and sets it aside.
+    /// Unpacks an outdated copy of the user's home directory and keeps it under another name.
     public void restoreOutdated(NodeName node, Owner owner, InputStream tar) throws IOException, InterruptedException {
         HomeChoice choice = choices.get(owner);
         if (choice == null || !choice.setAside().contains(node) || inUse.contains(owner)) return;

@@ -12,8 +12,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/// The cluster key, as a tar archive of the files in its directory. The key is always read on the node that creates the
-/// backup, so that a node without the key cannot obtain it from another node.
+/// The files of the cluster key, as a tar archive for the backup. The node that creates the backup always uses its own
+/// copy of the key. Otherwise, a node without the key could obtain it by requesting a backup.
 /// @param files the file contents by name, or an empty map if this node joined with a token
 public record KeyPart(Map<String, byte[]> files) implements BackupPart {
     private static final int MAX_FILE_BYTES = 64 << 10;

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.OutgoingTransfer;
 
-/// Serves this node's backup parts in pieces. At most `MAX_OPEN_PARTS` parts can be open at a time. Parts that are no
-/// longer being read are closed when another part is opened.
+/// Serves this node's backup parts in pieces. At most `MAX_OPEN_PARTS` parts can be open at a time. Opening a part
+/// first closes any abandoned parts.
 public final class NodeBackup implements BackupService, AutoCloseable {
     private static final int MAX_OPEN_PARTS = 4;
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
@@ -65,8 +65,8 @@ public final class NodeBackup implements BackupService, AutoCloseable {
         return name;
     }
 
-    /// Returns one piece of a part. The last piece can be requested again until the part is closed to make room for
-    /// another.
+    /// Returns one piece of a backup part. A finished part stays open until `open` needs its slot. Until then, its
+    /// last piece can be requested again.
     @Override
     public Piece piece(String handle, long number) throws IOException, InterruptedException {
         OutgoingTransfer part = open.get(handle);

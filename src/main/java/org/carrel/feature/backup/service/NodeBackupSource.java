@@ -33,8 +33,8 @@ public record NodeBackupSource(
                 parts);
     }
 
-    /// Returns whether the owner's home is backed up. The homes that are used to fetch apps and to run warm
-    /// sessions are skipped, because they are recreated when needed.
+    /// Returns whether the owner's home directory is backed up. Carrel's own directories for app downloads and warm
+    /// sessions are skipped, because Carrel recreates them when needed.
     private static boolean isBackedUp(Owner owner) {
         return !owner.is(Owner.Role.ITSELF) && !owner.is(Owner.Role.WARM);
     }
@@ -61,7 +61,7 @@ public record NodeBackupSource(
         return missing;
     }
 
-    /// Reads a snapshot, because the ledger changes during the backup.
+    /// Writes a snapshot of the usage ledger. The ledger itself keeps changing during the backup.
     private List<String> writeLedger(OutputStream to) throws IOException {
         Path copy = StateDirectory.LEDGER.in(settings).resolve("backup.db");
         Files.deleteIfExists(copy);

@@ -40,13 +40,13 @@ import org.carrel.server.host.StateDirectory;
 import org.carrel.server.lifecycle.StartupChecks;
 import org.jspecify.annotations.Nullable;
 
-/// Restores one node of a backup on this machine. The node's files come first, because its settings say where
-/// everything else belongs.
+/// Restores one node from a backup onto this machine. The settings and state files come first, because the settings say
+/// where everything else belongs.
 ///
-/// If the machine has a session journal, those sessions may still be running. The journal, the ledger and the homes on
-/// the machine are then newer than the backup and are kept, so that the next start finds the sessions again.
+/// If the machine already has a session journal, the sessions in it may still be running. The existing journal, ledger
+/// and home directories are then newer than the backup. They are kept, so that Carrel can reconnect to the sessions.
 ///
-/// The privileged starter unpacks the homes. This process gives up root before the first home is unpacked.
+/// This process drops root privileges before it restores home directories. The privileged starter unpacks them.
 public final class NodeRestore implements AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -75,7 +75,8 @@ public final class NodeRestore implements AutoCloseable {
     public record Result(
             HomeRestore.Result homes, FilesRestore.Result files, String suffix, Path homesDirectory, NodeName name) {}
 
-    /// Provides the decrypted archive for each pass, and closes it after the restore.
+    /// Provides the decrypted archive once for each reading pass. The implementation must close the archive after
+    /// the restore.
     public interface Source {
         InputStream fromStart() throws IOException;
     }
@@ -84,9 +85,9 @@ public final class NodeRestore implements AutoCloseable {
         void run(NodeName of, String part, InputStream content) throws IOException, InterruptedException;
     }
 
-    /// @param node   the node in the archive that this machine becomes
-    /// @param others the nodes whose homes and ledgers this machine also takes
-    /// @param keepSettings whether the settings file on this machine stays as it is
+    /// @param node the backed-up node to restore on this machine
+    /// @param others further nodes, of which only the home directories and ledgers are restored
+    /// @param keepSettings whether to keep this machine's settings file
     public NodeRestore(
             Checked archive, NodeEntry node, Set<NodeName> others, boolean keepSettings, FeatureSet features) {
         this.keepSettings = keepSettings;
@@ -126,8 +127,8 @@ public final class NodeRestore implements AutoCloseable {
                 restoredSettings().node().name());
     }
 
-    /// Makes one pass over the archive, applying the actions to each complete part of the nodes that are being
-    /// restored.
+    /// Reads the archive once and applies the actions to each backup part. Skips incomplete parts and nodes that
+    /// are not being restored.
     private void read(Source archive, PartAction... actions) throws IOException, InterruptedException {
         BackupArchive.read(archive.fromStart(), (name, content) -> {
             if (!completeParts.containsKey(name)) return;
@@ -212,7 +213,8 @@ public final class NodeRestore implements AutoCloseable {
         };
     }
 
-    /// Merges the records, because the ledger may already hold those of running sessions or of another node.
+    /// Merges a backed-up usage ledger into this machine's ledger. The local ledger may already have records from
+    /// running sessions or from another restored node.
     private void restoreLedger(InputStream from) throws IOException {
         Path directory = StateDirectory.LEDGER.in(restoredSettings());
         Path staging = Files.createDirectories(directory.resolve("restore"));

@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.util.Optional;
 import org.carrel.feature.backup.service.BackupService.Piece;
 
-/// Fetches the pieces of one part from a node, in order.
+/// Downloads one backup part from a node, piece by piece.
 final class PartDownload {
     private static final int MAX_ATTEMPTS = 3;
-    /// A node sends an empty piece every few seconds while its disk returns nothing.
+    /// The download fails after this many empty pieces in a row. A node sends an empty piece every few seconds
+    /// while its disk is not responding.
     private static final int MAX_EMPTY_PIECES = 60;
 
     private final BackupService node;

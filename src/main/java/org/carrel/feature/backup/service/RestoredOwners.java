@@ -13,8 +13,8 @@ import org.carrel.launch.storage.StoredCopies;
 /// same name after the backup.
 /// @param backupTime the time of the backup
 public record RestoredOwners(StoredCopies copies, Accounts accounts, Instant backupTime) {
-    /// Labels the home if the user name now belongs to a different account. Otherwise, the node labels the home at
-    /// startup, once it knows all accounts.
+    /// If the user name has passed to a different account since the backup, labels the home directory with the
+    /// original account. Other home directories get their labels at startup, once the node knows all accounts.
     void label(Owner owner) throws IOException {
         if (!(owner instanceof UserId name)) return;
         AccountId originalAccount = accounts.idAt(name, backupTime);

@@ -38,7 +38,8 @@ final class Tarballs {
         tar.closeArchiveEntry();
     }
 
-    /// Uses whole seconds, because a fraction would add an extended header to every entry.
+    /// Sets the modification time, truncated to whole seconds. A fraction would add an extended header to every tar
+    /// entry.
     static void setModified(TarArchiveEntry entry, Instant time) {
         entry.setModTime(FileTime.from(time.truncatedTo(ChronoUnit.SECONDS)));
     }

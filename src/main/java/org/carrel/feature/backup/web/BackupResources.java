@@ -12,13 +12,13 @@ import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 
-/// Provides the REST endpoints for backups of the whole cluster. The client is responsible for encrypting the backup. A
-/// backup contains keys and all users' files, which portal administrators must not access, so it is available only
-/// through the node's local socket.
+/// Provides the REST endpoints for backups of the whole cluster. The client must encrypt the backup.
 ///
+/// A backup contains keys and all users' files, which even portal administrators must not read. The endpoints are
+/// therefore available only on the node's local socket.
 /// @param backups returns an archive of all nodes, regardless of the requested part name
 public record BackupResources(BackupService backups, Audit audit) {
-    /// Creates backups. Available only on the node's local socket.
+    /// The path for creating backups. Available only on the node's local socket.
     public static final String BACKUPS = ApiProtocol.ROOT + "/backups";
 
     public List<Route> routes() {

@@ -40,10 +40,11 @@ public final class MaatApi implements Handler {
     private static final Pattern NEW_REQUEST_PATH = Pattern.compile("/v1/new_requests/([^/]+)/(\\d+)(?:/(\\d+))?");
     private static final long LOG_EVERY_SECONDS = 60;
 
-    /// The settings of the Maât API.
+    /// The settings of the Maât API. When a load balancer sends a user to this node, a request is pending until
+    /// that user starts a process.
     /// @param process the name of the processes to count
-    /// @param processesPerUser the maximum number of processes and pending requests per user
-    /// @param requestTimeout how long a request stays pending
+    /// @param processesPerUser the limit on one user's processes plus pending requests
+    /// @param requestTimeout the maximum time that a request stays pending
     /// @param isAllowed tests whether a client address is allowed. Loopback addresses are always allowed
     public record Rules(
             String process, int processesPerUser, Duration requestTimeout, Predicate<InetAddress> isAllowed) {}
@@ -211,7 +212,7 @@ public final class MaatApi implements Handler {
         return rateLimitedCount.sum();
     }
 
-    /// Returns the number of pending requests, whose users have not started a process yet.
+    /// Returns how many load balancer requests are still waiting for their user to start a process.
     public int pendingCount() {
         synchronized (pendingLock) {
             return pendingUsers.count();

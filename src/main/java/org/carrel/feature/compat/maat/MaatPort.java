@@ -30,11 +30,12 @@ import org.carrel.session.access.Admission;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Pages;
 
-/// A separate listener for Maât load balancers. It has a single handler, and no sessions, cookies or users. Open it
-/// before the main gateway, so that a hot restart releases the port before the new process needs it.
+/// A separate HTTP listener for Maât load balancers. It has a single handler, and no sessions, cookies or users.
+///
+/// Open this listener before the main gateway. During a hot restart, the old process then releases the port before the
+/// new process needs it.
 public final class MaatPort {
-    /// The limits are low, because there are few load balancers, they reuse connections, and each response is one
-    /// line.
+    /// A low limit is enough. There are few load balancers, they reuse connections, and each response is one line.
     private static final int MAX_CONNECTIONS = 256;
 
     private static final int MAX_CONCURRENT_REQUESTS = 32;

@@ -15,8 +15,9 @@ import org.carrel.domain.machine.AddressRange;
 /// The settings for acting as an agent of Maât load balancers.
 /// @param listen the dedicated address and port of the API
 /// @param process the name of the processes to count, 1 to 64 visible ASCII characters other than `/`
-/// @param processesPerUser the number of processes per user, including pending requests, from 1 to 1000
-/// @param requestLife how long a request waits for its user to appear, from 1 second to 10 minutes
+/// @param processesPerUser the limit on one user's processes plus pending requests, from 1 to 1000
+/// @param requestLife how long a load balancer's request waits for the user to start a process, from 1 second to 10
+///     minutes
 /// @param from the networks that may call the API, in addition to loopback
 public record MaatSettings(
         Listen listen, String process, int processesPerUser, Duration requestLife, List<AddressRange> from) {

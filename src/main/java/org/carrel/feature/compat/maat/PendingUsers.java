@@ -12,15 +12,16 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Tracks the requests of users whom a Maât load balancer has sent to this node but who have not started a process yet.
-/// A request is removed when it expires or when its user starts a process. One process satisfies all earlier requests
-/// of its user.
+/// Tracks the users whom a Maât load balancer has sent to this node. The load balancer registers a request for each
+/// user. The request stays pending until it expires or the user starts a process. One new process clears all of that
+/// user's earlier requests.
 ///
 /// This class reads no clock and is not thread-safe.
 final class PendingUsers {
     static final int MAX_REQUESTS = 10_000;
     static final int MAX_REQUESTS_PER_USER = 100;
-    /// The load balancer's count is considered stale if it differs from the actual count by this much or more.
+    /// A load balancer reports how many processes and pending requests it believes this node has. If that count is
+    /// off by this much or more, its request is refused as stale.
     static final int STALE_THRESHOLD = 3;
     /// The precision of a process's creation time: one kernel clock tick plus one tick of the uptime counter.
     static final Duration PRECISION = Duration.ofMillis(20);
@@ -41,9 +42,11 @@ final class PendingUsers {
         GRANTED,
         /// The user already has the maximum number of processes and requests.
         AT_MAXIMUM,
-        /// The load balancer's count differs from the actual count by at least `STALE_THRESHOLD`.
+        /// The load balancer's count of this node's processes and pending requests is off by at least
+        /// `STALE_THRESHOLD`.
         STALE,
-        /// One of Carrel's internal limits has been reached. These limits also apply to forced requests.
+        /// `MAX_REQUESTS` or `MAX_REQUESTS_PER_USER` has been reached. A load balancer cannot override these
+        /// limits by forcing the request.
         CROWDED
     }
 
@@ -55,7 +58,7 @@ final class PendingUsers {
         this.rules = rules;
     }
 
-    /// Registers a request if it is allowed, in which case the result is `GRANTED`.
+    /// Tries to register a pending request for the user. Returns `GRANTED` on success.
     /// @param reportedCount the total number of processes and requests according to the load balancer
     /// @param forced whether to ignore the per-user maximum and `reportedCount`
     /// @param processes the creation times of the running processes, by user
@@ -76,7 +79,7 @@ final class PendingUsers {
         return Outcome.GRANTED;
     }
 
-    /// Removes the requests that have been satisfied or have expired.
+    /// Removes each pending request that has expired or whose user has since started a process.
     void removeFinished(Map<String, List<Instant>> processes, Instant now) {
         for (Iterator<Map.Entry<String, List<Instant>>> users =
                         pending.entrySet().iterator();

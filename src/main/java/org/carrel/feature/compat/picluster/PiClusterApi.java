@@ -32,8 +32,8 @@ public final class PiClusterApi implements RoutedHandler {
     private static final String WORKING = NODES + "workingService/";
     private static final String ADD = META_DATA + "add-service/";
     private static final String REMOVE = META_DATA + "remove-service/";
-    /// Matches service names. Every app name is a valid service name, and the length fits within the 64 characters
-    /// of a metadata key.
+    /// Matches service names, which include all valid app names. A service name becomes part of a metadata key, and
+    /// the length limit keeps that key within 64 characters.
     private static final Pattern SERVICE = Pattern.compile("[a-z0-9][a-z0-9._-]{0,39}");
 
     private final PiClusterNodes nodes;

@@ -18,8 +18,8 @@ import org.carrel.feature.compat.shinyproxy.InProcessApiClient.Refused;
 import org.carrel.web.api.Problem;
 import org.carrel.web.api.SessionInfo;
 
-/// Waits until a session is ready or has ended. Each waiting request counts against the gateway's limit on concurrent
-/// page requests, so the number of waiting requests per user is limited.
+/// Blocks an HTTP request until a session is ready or has ended. A blocked request occupies one of the gateway's
+/// limited slots for page requests. Each user may therefore have at most `MAX_WAITING_PER_USER` blocked requests.
 final class SessionStateWaiter {
     /// The maximum time that one request waits. Clients can retry afterward.
     static final Duration MAX_WAIT = Duration.ofSeconds(60);

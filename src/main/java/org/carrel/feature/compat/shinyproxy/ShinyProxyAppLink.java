@@ -13,7 +13,7 @@ import org.carrel.domain.session.SessionKey;
 /// @param rest the undecoded path within the app, without a leading `/`
 record ShinyProxyAppLink(AppId app, String name, String rest) {
     private static final String APP = "/app/";
-    /// The name that ShinyProxy gives to an app's default instance.
+    /// ShinyProxy's name for a user's default session of an app.
     private static final String DEFAULT_INSTANCE = "_";
 
     /// Parses a request path.

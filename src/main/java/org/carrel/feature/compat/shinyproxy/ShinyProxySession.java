@@ -9,10 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A session in ShinyProxy's JSON format.
 /// @param status one of `New | Up | Stopping | Stopped`
-/// @param startupTimestamp the time at which the session was requested, in epoch milliseconds, or 0 unless the session
-///     is up
+/// @param startupTimestamp if the status is `Up`, the time of the start request in epoch milliseconds. Otherwise 0
 /// @param containers always empty, because this API does not reveal how a session is run
-/// @param targetId the ID for `/api/route/<targetId>/`, which equals `id`
+/// @param targetId the same value as `id`, for use in `/api/route/<targetId>/`
 record ShinyProxySession(
         String id,
         String status,

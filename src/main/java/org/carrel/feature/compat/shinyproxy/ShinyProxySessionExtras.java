@@ -13,15 +13,15 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.SessionExtras;
 
-/// Gives sessions the environment variables from which ShinyProxy apps read their user, and the labels by which
-/// external tools find ShinyProxy containers. Group names are in upper case, as in ShinyProxy.
+/// Adds ShinyProxy's environment variables and container labels to sessions. Apps read the user from the variables, and
+/// external tools find containers by the labels. Group names are in upper case, as in ShinyProxy.
 ///
-/// A warm session has no user variables or labels. Like all sessions, it receives the user in the `X-SP-UserId` and
-/// `X-SP-UserGroups` headers of each request.
+/// A warm session starts without a user, so its variables and labels name none. It can still read the `X-SP-UserId` and
+/// `X-SP-UserGroups` headers, which every request to a session has.
 /// @param groups returns a user's groups as currently known to this node
 public record ShinyProxySessionExtras(Function<Owner, Set<String>> groups) implements SessionExtras {
     private static final String LABEL_PREFIX = "openanalytics.eu/sp-";
-    /// The name that ShinyProxy gives to an app's default instance.
+    /// ShinyProxy's name for a user's default session of an app.
     private static final String DEFAULT_INSTANCE = "_";
 
     @Override

@@ -29,8 +29,8 @@ public record Course(
         boolean warm,
         int reserve) {
     public static final int RESERVE_ALL = 100;
-    /// The lowest percentage that a course may reserve. Overcommitting a machine by more than a factor of two
-    /// requires a change to the settings file.
+    /// The lowest percentage of an app's memory and CPU that a course may reserve per session. At 50%, a node is
+    /// overcommitted by a factor of two. Anything more requires a change to the settings file.
     public static final int MIN_RESERVE = 50;
 
     public Course {
@@ -60,8 +60,8 @@ public record Course(
         return new Course(id, title, groups, apps, people, schedule, warm, percent);
     }
 
-    /// Returns the app with its reservation reduced for the given concurrent courses. If several courses use the
-    /// app, the lowest percentage applies.
+    /// Returns a copy of the app that reserves less memory and CPU, according to the courses' `reserve` percentage.
+    /// If several courses use the app, the lowest percentage applies.
     public static App applyReservation(App app, List<Course> concurrentCourses) {
         return concurrentCourses.stream()
                 .filter(course -> course.apps.contains(app.id()) && course.reserve < RESERVE_ALL)

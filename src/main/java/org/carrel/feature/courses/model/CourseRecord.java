@@ -10,8 +10,8 @@ import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
 
-/// A [Course] in the replicated store. Each field is merged separately. The names of the components are a storage
-/// format.
+/// A [Course] in the replicated store. Each field is merged separately. The component names are stored on disk and must
+/// not change.
 /// @param deleted whether the course was deleted. Deletion is permanent and overrides any concurrent change
 public record CourseRecord(
         Latest<String> title,
@@ -24,10 +24,10 @@ public record CourseRecord(
         boolean deleted,
         ChangeCounts changes) {
 
-    /// The only key under which `changes` counts changes to a course.
+    /// All edits to a course are counted under this one key in `ChangeCounts`.
     public static final String PLAN = "plan";
 
-    /// Every course starts from this record, which is not a valid course itself.
+    /// The initial record of a new course. It is not a valid course until `set` fills in the fields.
     public static final CourseRecord EMPTY = new CourseRecord(
             Latest.initial(""),
             Latest.initial(List.of()),
@@ -68,7 +68,7 @@ public record CourseRecord(
                 reserve.value()));
     }
 
-    /// Returns a record for the given course, in which only the fields that differ are updated.
+    /// Returns a copy with the values of `course`. Unchanged fields keep their revisions.
     /// @param by the writer ID of the local store
     public CourseRecord set(Course course, String by) {
         LegacyRevision above = changes.revisionOf(PLAN);

@@ -8,8 +8,8 @@ import org.carrel.domain.machine.Resources;
 /// Predicts whether the cluster has enough capacity for a course meeting, based on the current nodes and limits.
 /// @param places the number of participants who can get their sessions, up to the size of the course
 /// @param lacking the total resource demand of the sessions that fit on no node
-/// @param reserve the highest reduced `Course.reserve` with which all sessions would fit. Empty if they already fit, or
-///     if no reduction is enough
+/// @param reserve the highest `Course.reserve` percentage at which all sessions would fit. Empty if they already fit,
+///     or if no percentage is low enough
 public record Forecast(
         Meeting meeting, int places, Resources lacking, Optional<Integer> reserve, List<Finding> findings) {
     /// A problem that may prevent participants from getting a session.
@@ -23,11 +23,11 @@ public record Forecast(
         DRAINED,
         /// The named node runs at most `count` sessions, regardless of their size.
         NODE_LIMIT,
-        /// The named node is the home node of `count` participants for whom it has no capacity.
+        /// The named node has no capacity for `count` participants whose home directories are on that node.
         HOMES,
         /// The named course, which has `count` participants, takes place at the same time.
         OVERLAP,
-        /// Other users will still be running `count` sessions.
+        /// Users outside the course will still have `count` sessions when the meeting begins.
         STAYING,
         /// The named app is limited to `count` sessions.
         APP_LIMIT,
@@ -39,7 +39,7 @@ public record Forecast(
         BARRED,
         /// The named app cannot be started. The finding's name also includes the reason.
         OBSTACLE,
-        /// The last start of the named app failed.
+        /// The most recent session of the named app failed to start.
         FAILING,
         /// The named app is not available.
         GONE,

@@ -9,7 +9,7 @@ public record Meeting(Instant from, Instant until) {
         return from.isBefore(other.until) && other.from.isBefore(until);
     }
 
-    /// Returns whether the meeting is in progress, or so close that its warm sessions are being started.
+    /// Returns whether the meeting is in progress or begins within `WarmSessionRules.LEAD_TIME`.
     public boolean isOpen(Instant now) {
         return !now.isBefore(from.minus(WarmSessionRules.LEAD_TIME)) && now.isBefore(until);
     }

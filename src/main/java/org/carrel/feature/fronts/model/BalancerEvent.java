@@ -19,8 +19,8 @@ public sealed interface BalancerEvent {
     record Connected(long client) implements BalancerEvent {}
 
     /// The replica did not accept the connection.
-    /// @param full true if the replica has reached its connection limit across all fronts, false if the replica is
-    ///     unreachable
+    /// @param full true if the replica has reached its limit on connections from all gateways together. False if
+    ///     the replica is unreachable
     record Refused(long client, SessionId replica, boolean full) implements BalancerEvent {}
 
     /// A connection to the replica was closed. This event is also reported if the client disconnected while the
@@ -30,7 +30,8 @@ public sealed interface BalancerEvent {
     /// A client disconnected before it was connected to a replica.
     record ClientDisconnected(long client) implements BalancerEvent {}
 
-    /// A replica reported a free connection. Another front may have taken the connection in the meantime.
+    /// A replica reported that it can accept another connection. Another gateway may have used that capacity in the
+    /// meantime.
     record CapacityAvailable(SessionId replica) implements BalancerEvent {}
 
     /// Some time has passed.

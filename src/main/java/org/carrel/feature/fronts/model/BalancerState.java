@@ -38,8 +38,8 @@ import org.carrel.domain.session.SessionId;
 public final class BalancerState {
     /// The number of replicas to try before a client is queued. Connecting immediately is cheaper than queuing.
     static final int MAX_ATTEMPTS = 3;
-    /// The interval at which a front renews its request to be notified of free capacity. The interval limits the
-    /// delay that a lost notification causes.
+    /// How often a TCP front asks a full replica again to report free capacity. A lost report delays clients by at
+    /// most this interval.
     public static final Duration RESUBSCRIBE_INTERVAL = Duration.ofSeconds(2);
     /// How long an unreachable replica is skipped.
     static final Duration UNREACHABLE_BACKOFF = Duration.ofSeconds(1);
@@ -47,7 +47,8 @@ public final class BalancerState {
     private static final class Replica {
         final SessionId id;
         boolean accepting;
-        /// The number of connections from this front, including connections that are being opened.
+        /// The number of connections from this TCP front to the replica, including connections that are being
+        /// opened.
         int connections;
         /// The sequence number of the last assignment to this replica. Among equally loaded replicas, the least
         /// recently used is selected.
@@ -63,7 +64,8 @@ public final class BalancerState {
 
     /// A client's pending attempt to connect to a replica.
     /// @param tried the current replica and the replicas that have already refused the client
-    /// @param wasQueued whether the client came from the queue, and returns to its position if it is refused
+    /// @param wasQueued whether the client came from the queue. If refused, such a client returns to its position
+    ///     there
     private record Attempt(Instant since, Set<SessionId> tried, boolean wasQueued) {}
 
     private final FrontRules rules;
@@ -75,7 +77,8 @@ public final class BalancerState {
     private long assignmentCount;
     private int subscriptionCount;
 
-    /// @param seed a value that differs for each front, so that the fronts do not all start with the same replica
+    /// @param seed a value that differs for each TCP front, so that the fronts do not all send their first client
+    ///     to the same replica
     public BalancerState(FrontRules rules, long seed) {
         this.rules = rules;
         this.seed = seed;
@@ -139,7 +142,8 @@ public final class BalancerState {
         else effects.add(new BalancerEffect.Reject(client));
     }
 
-    /// Returns whether the replica can accept another connection, as far as this front knows.
+    /// Returns whether the replica appears able to accept another connection. Connections from other gateways are
+    /// not counted.
     private boolean hasCapacity(Replica replica, Instant now) {
         return replica.accepting && !now.isBefore(replica.retryAt) && replica.connections < rules.connections();
     }
@@ -181,8 +185,8 @@ public final class BalancerState {
             effects.add(new BalancerEffect.Reject(queue.pollFirstEntry().getKey()));
     }
 
-    /// While clients are queued, subscribes to every replica that may gain capacity when another front's connection
-    /// closes. Cancels all other subscriptions.
+    /// Updates which replicas are asked to report free capacity. While clients are queued, these are the replicas
+    /// that may be full only because of other gateways' connections. All other subscriptions are canceled.
     private void updateSubscriptions(Instant now, List<BalancerEffect> effects) {
         for (Replica replica : replicas.values()) {
             boolean wanted = !queue.isEmpty() && hasCapacity(replica, now);

@@ -19,8 +19,8 @@ import org.carrel.session.access.SocketOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Caches the permission to connect to each replica of a service until its lease becomes invalid. This class is
-/// thread-safe.
+/// Caches the permissions to connect to a service's replicas. Each permission has a lease and stays cached while that
+/// lease is valid. This class is thread-safe.
 final class AccessCache implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AccessCache.class);
 

@@ -12,8 +12,8 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.feature.fronts.model.BalancerState;
 import org.jspecify.annotations.Nullable;
 
-/// Asks full replicas to notify a front when they have free capacity, with at most one pending request per replica.
-/// Methods may be called from any thread, and all work runs on one event loop.
+/// Asks full service replicas to notify this TCP front when they have free capacity. Each replica has at most one
+/// pending subscription. Methods may be called from any thread, and all work runs on one event loop.
 final class CapacityNotifications {
     private static final class Subscription {
         private boolean ended;

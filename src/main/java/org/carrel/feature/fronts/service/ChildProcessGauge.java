@@ -16,7 +16,7 @@ import org.carrel.session.agent.Agent;
 import org.carrel.session.agent.ForkingSession;
 import org.jspecify.annotations.Nullable;
 
-/// Measures, on demand, the resource usage of the child processes that serve individual connections.
+/// Measures, on demand, the resource usage of the child processes that apps such as Rserve fork for each connection.
 public final class ChildProcessGauge {
     /// The minimum time between the two CPU measurements from which a rate is calculated.
     private static final Duration MIN_SAMPLE_INTERVAL = Duration.ofMillis(300);

@@ -29,15 +29,19 @@ import org.carrel.session.agent.ForkingSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Supervises the child processes that workloads fork for individual connections. R does not notice a disconnect while
-/// it computes, so this class terminates a child whose client has been gone for the front's grace period. It also
-/// deletes the files that children leave behind. Checks run on one virtual thread, and each termination runs on a
-/// separate thread.
+/// Supervises the child processes that apps such as Rserve fork for each connection.
+///
+/// While R computes, it does not notice that its client has disconnected. After a disconnect, this class therefore
+/// waits for the TCP front's grace period and then terminates the child process. The class also deletes the files that
+/// child processes leave behind.
+///
+/// Checks run on one virtual thread. Each termination runs on a separate thread.
 public final class ChildProcessSupervisor implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ChildProcessSupervisor.class);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
-    /// How long to wait while no forking workload is running. A new view ends the wait early.
+    /// The interval between checks while no running app forks child processes. A new `View` triggers an earlier
+    /// check.
     private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 
     private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
@@ -146,8 +150,8 @@ public final class ChildProcessSupervisor implements AutoCloseable {
                 : new ConnectionState(Optional.ofNullable(known.get(connection.peerInode())), Optional.empty());
     }
 
-    /// Merges a new observation into the previous state. The previous client is kept, because a client can be
-    /// identified only while it is connected.
+    /// Merges a new observation of a connection into its previous state. The result keeps a client that is already
+    /// known, because the client can no longer be identified after it disconnects.
     private static ConnectionState merge(ConnectionState before, ConnectionState fresh) {
         return new ConnectionState(
                 before.client().or(fresh::client),
@@ -175,7 +179,7 @@ public final class ChildProcessSupervisor implements AutoCloseable {
                 terminatedOnDisconnect.increment();
                 log.info(
                         "computation stopped app={} session={} pid={}"
-                                + " cpu_ms={} client={} why=\"the client disconnected\"",
+                                + " cpu_ms={} client={} reason=\"the client disconnected\"",
                         replica.session().app(),
                         replica.session().id(),
                         child.map(Child::pid).map(String::valueOf).orElse(""),
@@ -219,7 +223,7 @@ public final class ChildProcessSupervisor implements AutoCloseable {
             replica.forks().end(replica.handle(), child.get().connection());
             terminatedOnRequest.increment();
             log.info(
-                    "computation stopped app={} session={} pid={} client={} why=\"requested by an administrator\"",
+                    "computation stopped app={} session={} pid={} client={} reason=\"requested by an administrator\"",
                     replica.session().app(),
                     replica.session().id(),
                     pid,

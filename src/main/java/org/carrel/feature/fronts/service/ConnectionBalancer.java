@@ -21,8 +21,10 @@ import org.carrel.feature.fronts.model.BalancerEvent;
 import org.carrel.feature.fronts.model.BalancerState;
 import org.jspecify.annotations.Nullable;
 
-/// Assigns the clients of one front to replicas. It passes events to `BalancerState` and executes the resulting
-/// effects. This class is thread-safe. The effects for a connection run in order on that connection's event loop.
+/// Assigns the clients of one TCP front to service replicas. It passes events to `BalancerState` and executes the
+/// resulting effects.
+///
+/// This class is thread-safe. The effects for a connection run in order on that connection's event loop.
 final class ConnectionBalancer {
     private final AppId app;
     private final Views views;
@@ -101,7 +103,8 @@ final class ConnectionBalancer {
         }
     }
 
-    /// Returns the notifications, creating them on the event loop of the first client that has to wait.
+    /// Returns the `CapacityNotifications` instance. The first call creates it, using the event loop of a waiting
+    /// client.
     private CapacityNotifications notifications() {
         CapacityNotifications known = notifications;
         if (known == null)

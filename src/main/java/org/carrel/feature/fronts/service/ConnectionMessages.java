@@ -13,7 +13,7 @@ import org.carrel.feature.fronts.service.FrontConnectionList.AtReplica;
 import org.carrel.session.access.FrontClient;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON messages for listing and terminating another node's front connections.
+/// The JSON messages for listing and closing the TCP front connections on another node.
 @RequiredFields
 public final class ConnectionMessages {
     private ConnectionMessages() {}

@@ -33,11 +33,12 @@ import org.slf4j.LoggerFactory;
 /// each client, and each connection then runs on its own event loop.
 final class Front implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Front.class);
-    /// The maximum number of connections per front, including waiting clients.
+    /// The maximum number of connections per TCP front, including waiting clients.
     private static final int MAX_CONNECTIONS = 20_000;
     /// How long a connection may stay open after the client was refused or has shut down its output.
     static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /// A queued client gets this long to take a freed place before another connection is closed for it.
+    /// The minimum time between two rounds of closing idle connections to make room. It lets queued clients use the
+    /// freed capacity before more connections are closed.
     private static final long DISPLACEMENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final AppId app;
@@ -50,7 +51,7 @@ final class Front implements AutoCloseable {
     private final UserStatuses users;
     private final Set<FrontConnection> all = ConcurrentHashMap.newKeySet();
     private final Map<InetAddress, Integer> connectionsByAddress = new ConcurrentHashMap<>();
-    /// The app's audience according to the current settings.
+    /// The users who may use the app, according to the current settings.
     volatile Audience audience = Audience.EVERYBODY;
     final FrontCounts counts;
     final ConnectionBalancer balancer;
@@ -119,7 +120,7 @@ final class Front implements AutoCloseable {
         serve(channel, Caller.plain(from));
     }
 
-    /// Whether an authenticated user may connect from any address.
+    /// Returns whether an authenticated user may connect to this service. The user's IP address does not matter.
     boolean admits(Principal principal) {
         return AccessPolicy.mayUseFront(principal, audience, users);
     }
@@ -162,7 +163,7 @@ final class Front implements AutoCloseable {
 
     private void reject(Channel channel, InetSocketAddress from, FrontCloseReason reason) {
         counts.countClose(reason);
-        log.warn("connection refused app={} client={} why=\"{}\"", app, from, reason.message());
+        log.warn("connection refused app={} client={} reason=\"{}\"", app, from, reason.message());
         channel.close();
     }
 

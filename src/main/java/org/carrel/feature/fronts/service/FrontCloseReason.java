@@ -1,6 +1,6 @@
 package org.carrel.feature.fronts.service;
 
-/// The reason why a front closed or refused a connection.
+/// The reason why a TCP front closed or refused a connection.
 public enum FrontCloseReason {
     CLIENT("the client closed the connection"),
     /// The R process or its node stopped.

@@ -29,11 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection to a front. All of its work runs on the client's event loop.
-///
-/// The connection starts in `CONNECTING`, while it tries a replica or waits in the queue, and then becomes `OPEN`. If
-/// no replica is free, it becomes `UNAVAILABLE` instead: Carrel sends the greeting itself and answers the first command
-/// with an error. The final stage is `CLOSED`.
+/// One client's connection to a TCP front. All work runs on the client's event loop. The stages are:
+/// * `CONNECTING`: the client tries a replica or waits in the queue.
+/// * `OPEN`: the client is connected to a replica.
+/// * `UNAVAILABLE`: no replica was free. Carrel sends the Rserve greeting itself and answers the first command with an
+///   error.
+/// * `CLOSED`: the connection has ended.
 final class FrontConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(FrontConnection.class);
 
@@ -64,14 +65,14 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
     private @Nullable Lease lease;
     private @Nullable Channel server;
     private int outstanding;
-    /// The start of the wait for the next response: the time of its request or of the previous response, whichever
-    /// is later.
+    /// When the client began waiting for the next response. This is when the request arrived, or when the previous
+    /// response arrived if that was later.
     private long requestStartNanos;
 
     private long received;
     private long sent;
     private long lastActivityNanos = since;
-    /// The number of bytes by which the client's write buffer was too full at the last check, or 0.
+    /// The excess bytes in the client's write buffer at the last check, or 0 if the buffer was not full.
     private long lastBacklog;
 
     private long lastProgressNanos = since;
@@ -139,7 +140,7 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Creates the front's capacity notifications on this connection's event loop.
+    /// Creates a `CapacityNotifications` instance that runs on this connection's event loop.
     CapacityNotifications createNotifications(AccessCache accessCache, Consumer<SessionId> onCapacityFree) {
         return new CapacityNotifications(client.eventLoop(), connector, accessCache, onCapacityFree);
     }
@@ -183,7 +184,7 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
         if (stage != Stage.CONNECTING) return;
         stage = Stage.UNAVAILABLE;
         front.counts.countClose(reason);
-        log.info("no service replica available app={} client={} why=\"{}\"", front.app(), from, reason.message());
+        log.info("no service replica available app={} client={} reason=\"{}\"", front.app(), from, reason.message());
         client.writeAndFlush(Qap.greeting());
         client.config().setAutoRead(true);
     }
@@ -318,12 +319,14 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
         return idleNanos;
     }
 
-    /// A client that has not read its response yet is stalled, not idle.
+    /// Returns how long the connection has been idle. A connection with a pending request or an unread response is
+    /// not idle.
     private long idleNanosAt(long now) {
         return stage == Stage.OPEN && outstanding == 0 && lastBacklog == 0 ? now - lastActivityNanos : 0;
     }
 
-    /// Closes the connection, unless its client has become active since it was chosen.
+    /// Closes the connection to make room for a queued client. Does nothing if this connection was active within
+    /// the last `nanos` nanoseconds.
     void displaceIfIdleFor(long nanos) {
         if (idleNanosAt(System.nanoTime()) > nanos) end(FrontCloseReason.DISPLACED);
     }
@@ -383,7 +386,7 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
         else if (before == Stage.CONNECTING) front.balancer.onClientLeft(clientId);
         if (reason != FrontCloseReason.CLIENT)
             log.info(
-                    "connection ended app={} session={} client={} why=\"{}\"",
+                    "connection ended app={} session={} client={} reason=\"{}\"",
                     front.app(),
                     at == null ? "" : at,
                     from,

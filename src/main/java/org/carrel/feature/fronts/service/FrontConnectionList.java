@@ -9,10 +9,11 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.access.FrontClient;
 
-/// The front connections that one node knows. Each connection has two halves: one at the client's gateway, and one at
-/// the node whose process serves it.
+/// The TCP front connections that one node knows about. Each connection has two halves. `AtFront` describes the half at
+/// the client's gateway, and `AtReplica` describes the half at the service replica.
 public record FrontConnectionList(List<AtFront> fronts, List<AtReplica> copies) {
-    /// The maximum length of each list. The oldest connections are listed.
+    /// The maximum number of entries in `fronts` and in `copies`. If there are more connections, only the oldest
+    /// are listed.
     public static final int MAX_LISTED = 5_000;
 
     public FrontConnectionList {
@@ -27,7 +28,7 @@ public record FrontConnectionList(List<AtFront> fronts, List<AtReplica> copies) 
         IDLE,
         /// The client is waiting for a response.
         BUSY,
-        /// The client has disconnected, but its process is still running.
+        /// The client has disconnected, but the process that served the client is still running.
         LEFT;
 
         public String word() {
@@ -47,10 +48,11 @@ public record FrontConnectionList(List<AtFront> fronts, List<AtReplica> copies) 
             long received,
             long sent) {}
 
+    /// The child process that serves one connection at a service replica.
     /// @param age the age of the process
-    /// @param cpuPercent the current CPU usage of the process and its descendants, as a percentage of one core, or
+    /// @param cpuPercent the current CPU usage of the process and its descendants, as a percentage of one core;
     ///     empty if unknown
-    /// @param client empty if the client connected before this Carrel process started, or not through a front
+    /// @param client empty if the client did not use a TCP front, or if it connected before Carrel last started
     /// @param left whether the client has disconnected
     public record AtReplica(
             SessionId session,

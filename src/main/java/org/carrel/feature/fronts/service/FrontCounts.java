@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
-/// The thread-safe counters of one front.
+/// The thread-safe counters of one TCP front.
 public final class FrontCounts {
     final AtomicInteger open = new AtomicInteger();
     final AtomicInteger waiting = new AtomicInteger();

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Authenticates a client on a front's TLS port. No replica is contacted until a certificate or token has identified
-/// the user.
+/// Authenticates a client on the TLS port of a TCP front. No replica is contacted until a certificate or token has
+/// identified the user.
 ///
-/// A client that presents the certificate of an authorized user is passed directly to the front, which sends the
-/// greeting. Any other client receives the greeting of a password-protected Rserve, and must log in with a token as the
-/// password. A failed login gets Rserve's normal error response and closes the connection.
+/// If the client presents an authorized user's certificate, it needs no login. Otherwise this handler acts like a
+/// password-protected Rserve, and the client must send a token as the password. If the login fails, the handler sends
+/// Rserve's normal error response and closes the connection.
 final class FrontLoginHandler extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(FrontLoginHandler.class);
 
@@ -98,7 +98,8 @@ final class FrontLoginHandler extends ChannelInboundHandlerAdapter {
         else context.writeAndFlush(Qap.loginGreeting());
     }
 
-    /// Returns the login of the user named in the client certificate, which the handshake has already verified.
+    /// Returns the login of the user whom the client certificate names. The TLS handshake has already verified the
+    /// certificate.
     private Optional<ClientLogins.Login> byCertificate(Channel channel) {
         try {
             X509Certificate certificate = (X509Certificate) channel.pipeline()
@@ -229,7 +230,7 @@ final class FrontLoginHandler extends ChannelInboundHandlerAdapter {
         if (finished) return;
         finished = true;
         front.counts.countClose(reason);
-        log.info("connection refused app={} client={} why=\"{}\"", front.app(), from, reason.message());
+        log.info("connection refused app={} client={} reason=\"{}\"", front.app(), from, reason.message());
         context.close();
     }
 

@@ -15,9 +15,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
-/// Opens the listening sockets of fronts.
+/// Opens the listening sockets of TCP fronts.
 final class FrontPorts {
-    /// Limits the data buffered for one end of a connection before reading from the other end pauses.
+    /// The write buffer limits for a forwarded connection. When the receiver's buffer is full, Carrel pauses
+    /// reading from the sender.
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 512 * 1024);
     static final InetAddress WILDCARD_ADDRESS = InetAddress.ofLiteral("::");
     private static final int BACKLOG = 1024;

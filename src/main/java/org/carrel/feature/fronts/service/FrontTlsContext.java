@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The TLS context of one front. It uses the public listener's current certificate, and verifies client certificates if
-/// a client CA file is configured. Changes apply to new connections.
+/// The TLS context of one TCP front. It uses the same server certificate as the portal. If a client CA file is
+/// configured, it also verifies client certificates. Certificate changes apply to new connections.
 final class FrontTlsContext {
     private static final Logger log = LoggerFactory.getLogger(FrontTlsContext.class);
 
@@ -43,8 +43,8 @@ final class FrontTlsContext {
         return inUse.context;
     }
 
-    /// Reloads the certificates if they have changed, and keeps the current ones if the new ones are unusable. Must
-    /// be called periodically.
+    /// Reloads the certificates if they have changed. If the new certificates are unusable, the current ones stay
+    /// in use. Must be called periodically.
     void reloadIfChanged() {
         Source now = new Source(certificate.get(), clients.flatMap(FileStamp::of));
         if (now.equals(inUse.source) || now.equals(lastRejected)) return;
@@ -55,7 +55,7 @@ final class FrontTlsContext {
             lastRejected = now;
             log.error(
                     "could not reload the TLS certificates for service ports;"
-                            + " the current certificates stay in use why=\"{}\"",
+                            + " the current certificates stay in use reason=\"{}\"",
                     unusable.getMessage());
         }
     }

@@ -10,7 +10,7 @@ import org.carrel.domain.app.FrontRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A front's TLS port, for clients that are not trusted by IP address. Clients must authenticate first.
+/// The TLS port of a TCP front, for clients that are not trusted by IP address. Clients must authenticate first.
 final class FrontTlsPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FrontTlsPort.class);
 

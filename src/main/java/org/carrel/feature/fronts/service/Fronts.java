@@ -55,14 +55,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a front for each app in the catalog that needs one. Within a second of a catalog change, new ports are opened,
-/// and obsolete ports are closed together with their connections.
+/// Runs a TCP front for each app that needs one. Changes to the app catalog take effect within a second. When a port is
+/// no longer needed, its connections are closed too.
 public final class Fronts implements FrontTunnels, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Fronts.class);
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(2);
     private static final long TICK_MILLIS = 100;
-    /// The timeout for connecting to a replica, including the time in its queue and the wait for its greeting.
+    /// The timeout for connecting to a replica. It includes the time in the replica's queue and the wait for the
+    /// Rserve greeting.
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
     record FrontSpec(AppId app, KindId kind, FrontRules rules) {}
@@ -88,14 +89,14 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
     public record ClientAuthentication(
             ClientLogins logins, UserStatuses users, Optional<Supplier<ServerKey>> certificate) {}
 
-    /// The event loops, which are created when the first front opens.
+    /// The event loops, which are created when the first TCP front opens.
     private record Loops(EventLoopGroup group, boolean epoll) {}
 
-    /// @param hasFront tests whether an app's kind is accessed through a front
+    /// @param hasFront tests whether clients reach an app through a TCP front
     /// @param admission checks access to sessions anywhere in the cluster
     /// @param connectionLimiters the connection limiters of this node
     /// @param trust the credentials for connecting to other nodes; empty if there is no cluster
-    /// @param onCountersCreated called once for each app that has a front, with the app's counters
+    /// @param onCountersCreated receives an app's counters once, when they are created
     public Fronts(
             AppCatalog appCatalog,
             Predicate<App> hasFront,
@@ -121,7 +122,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
         thread.start();
     }
 
-    /// Returns the address on which the app's front listens.
+    /// Returns the address on which the app's TCP front listens.
     public Optional<InetSocketAddress> address(AppId app) {
         return open.values().stream()
                 .filter(front -> front.app().equals(app))
@@ -179,7 +180,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
         });
     }
 
-    /// Returns the number of clients that are connected to a replica on any node.
+    /// Returns how many of this gateway's clients are connected to a replica. The replica can be on any node.
     public long connections() {
         return counts.values().stream().mapToLong(FrontCounts::open).sum();
     }

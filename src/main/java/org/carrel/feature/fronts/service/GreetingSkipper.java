@@ -5,7 +5,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
-/// Drops the Rserve greeting from the output, because a client that logged in has already received a greeting.
+/// Drops the replica's Rserve greeting before it reaches the client. Carrel has already sent its own greeting during
+/// the login.
 final class GreetingSkipper extends ChannelOutboundHandlerAdapter {
     private int remaining = Qap.GREETING_BYTES;
 

@@ -7,9 +7,10 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Holds back inbound data while reading is paused, as a plain socket would. TLS and WebSocket decoders split one read
-/// into several buffers, and some of these arrive after reading was paused. The queue holds the data of at most one
-/// read (1 MiB), because no other read starts until the queue is empty.
+/// Queues inbound data while reading is paused, so that a TLS or WebSocket channel behaves like a plain socket.
+///
+/// The TLS and WebSocket decoders split one socket read into several buffers. Some of those buffers can arrive after
+/// the pause. No new read starts until the queue is empty, so the queue holds at most one read (1 MiB).
 final class InboundFlowControl extends ChannelDuplexHandler {
     private final Deque<ByteBuf> waiting = new ArrayDeque<>();
     private boolean inputEnded;

@@ -41,8 +41,8 @@ final class Qap {
 
     private Qap() {}
 
-    /// Returns whether the command is blocked. Blocked commands either affect the whole shared server, or leave a
-    /// detached session on a port of the server's machine.
+    /// Returns whether Carrel blocks this Rserve command. Shutdown and control commands would affect all clients of
+    /// the shared server. Detach commands would leave a session listening on a port of the node.
     static boolean isForbidden(int command) {
         return command == SHUTDOWN
                 || command >= DETACH && command <= ATTACH_LAST

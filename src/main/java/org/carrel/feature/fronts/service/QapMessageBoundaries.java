@@ -2,8 +2,8 @@ package org.carrel.feature.fronts.service;
 
 import io.netty.buffer.ByteBuf;
 
-/// Finds the message boundaries in one direction of a QAP connection, for transports that must send each message as a
-/// unit. `QapStream` describes the message format.
+/// Finds the message boundaries in one direction of an Rserve (QAP) connection. A transport such as WebSocket needs
+/// them to send each message as a unit. `QapStream` describes the message format.
 final class QapMessageBoundaries {
     private final byte[] header = new byte[QapStream.HEADER_BYTES];
     private int headerLength;

@@ -12,11 +12,14 @@ import java.util.concurrent.TimeUnit;
 import org.carrel.cluster.transport.StreamSocketAdapter;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a client's WebSocket behave like a socket that carries QAP and supports half-closing.
+/// Carries the Rserve protocol (QAP) over a client's WebSocket. To later handlers, the WebSocket looks like a plain
+/// socket that supports half-closing.
 ///
-/// As in Rserve's own WebSocket server, and as rserve-js expects, the greeting is a text message and each response is
-/// one binary message, possibly fragmented. The client may split its data at any point. Frames are streamed rather than
-/// buffered, so their length is not limited.
+/// The greeting is sent as a text message. Each response is one binary message, possibly fragmented. Rserve's own
+/// WebSocket server does the same, and rserve-js expects it.
+///
+/// The client may split its data at any point. Frames are streamed rather than buffered, so their length is not
+/// limited.
 ///
 /// Sources: RFC 6455, section 5, and the observed behavior of Rserve's `src/websockets.c`.
 final class QapWebSocketCodec extends ChannelDuplexHandler implements StreamSocketAdapter.OutputShutdown {
@@ -159,8 +162,8 @@ final class QapWebSocketCodec extends ChannelDuplexHandler implements StreamSock
         context.fireChannelRead(piece);
     }
 
-    /// Unmasks the bytes in place, which is safe because they are not shared. The mask is left rotated for the next
-    /// byte.
+    /// Removes the WebSocket masking in place, which is safe because no other code uses these bytes. Also rotates
+    /// `mask`, so that the next call continues at the correct mask byte.
     private void unmask(ByteBuf piece) {
         int from = piece.readerIndex();
         int to = piece.writerIndex();
@@ -181,7 +184,6 @@ final class QapWebSocketCodec extends ChannelDuplexHandler implements StreamSock
         if (remaining == 0) onFrameEnd(context);
     }
 
-    /// Handles the end of the current frame.
     private void onFrameEnd(ChannelHandlerContext context) {
         inPayload = false;
         switch (header[0] & 0x0f) {

@@ -40,8 +40,8 @@ final class RserveLoginKey {
         this.pair = pair;
     }
 
-    /// Returns the key with a new nonce for one connection. The first result takes a fraction of a second, because
-    /// the key pair must be generated.
+    /// Returns a login key with a new nonce for one connection. The first call takes a fraction of a second,
+    /// because it generates the RSA key pair.
     static CompletableFuture<RserveLoginKey> next() {
         return KeyPairHolder.PAIR.thenApply(RserveLoginKey::new);
     }

@@ -9,14 +9,15 @@ import org.carrel.base.simulation.SimulationFinding;
 import org.carrel.base.simulation.SimulationReport;
 import org.carrel.base.simulation.SimulationScenario;
 
-/// The workload and faults for a simulation of several fronts that share the same replicas. Times are in microseconds.
+/// The workload and faults for a simulation of several TCP fronts that share the replicas of one service. Times are in
+/// microseconds.
 /// @param seats the connection limit of each replica
 /// @param load the offered load, as a fraction of the total capacity
 /// @param meanDuration the mean of the exponentially distributed connection duration
-/// @param timeout the queue timeout
+/// @param timeout how long a client may wait in the queue
 /// @param disconnectPercent the percentage of clients that disconnect while waiting
-/// @param loss the number of messages per thousand that are lost, which breaks their connection
-/// @param maxLatency the maximum latency between a front and a replica
+/// @param loss the number of lost messages per thousand. A lost message breaks its connection
+/// @param maxLatency the maximum latency between a TCP front and a replica
 public record FrontScenario(
         long seed,
         int fronts,
@@ -33,7 +34,7 @@ public record FrontScenario(
         List<Fault> faults)
         implements SimulationScenario {
     /// A fault to inject.
-    /// @param target the index of the affected front or replica
+    /// @param target the index of the affected TCP front or service replica
     record Fault(long at, Kind kind, int target, long time) {
         enum Kind {
             /// All of the replica's connections close, and a new replica replaces it after a delay.

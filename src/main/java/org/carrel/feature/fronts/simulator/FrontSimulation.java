@@ -11,20 +11,20 @@ import org.carrel.base.simulation.InvariantViolation;
 import org.carrel.base.simulation.Simulation;
 import org.carrel.domain.session.SessionId;
 
-/// Simulates fronts and replicas on one thread, using the real `BalancerState` and `ConnectionLimiter`. It checks these
-/// invariants:
+/// Simulates TCP fronts and service replicas on one thread, using the real `BalancerState` and `ConnectionLimiter`. The
+/// simulation checks these invariants:
 ///
 /// | Rule | Invariant |
 /// |---|---|
 /// | P12 | A replica never exceeds its connection limit. |
-/// | P15 | Each front routes its clients in order of arrival. |
+/// | P15 | Each TCP front routes its clients in order of arrival. |
 /// | P16 | No client waits long while a replica has free capacity. |
 /// | lost | Every client is served, or is rejected because of a timeout or a full queue. |
 /// | rest | No connections or capacity subscriptions remain at the end. |
 final class FrontSimulation extends Simulation {
     private static final long SECOND = 1_000_000;
     private static final long CHECK_INTERVAL = 20_000;
-    /// The time after the last fault by which all fronts know about it.
+    /// The maximum time that the TCP fronts need to learn of a fault.
     private static final long SETTLE_TIME = 7 * SECOND;
     /// How long capacity may stay unused while a client is waiting.
     private static final long MAX_UNUSED_TIME = 150_000;
@@ -114,18 +114,19 @@ final class FrontSimulation extends Simulation {
 
     // ---- Messages
 
-    /// Sends a message between a front and a replica, in either direction. The message may be lost.
+    /// Sends a message between a TCP front and a replica, in either direction. The message may be lost.
     void send(SimulatedReplica replica, Runnable arrival) {
         if (!replica.isReachable() || random.nextInt(1000) < scenario.loss()) return;
         sendReliably(arrival);
     }
 
-    /// Sends a message that cannot be lost. This models the end of a connection, which is always detected.
+    /// Sends a message that cannot be lost. Such a message models a closed connection, because the remote side
+    /// always detects the close.
     void sendReliably(Runnable arrival) {
         scheduler.scheduleAfter(random.nextLong(50, scenario.maxLatency()), arrival);
     }
 
-    /// Sends the available replicas to each front, with a random delay per front.
+    /// Sends the list of available replicas to each TCP front, with a random delay for each.
     private void publishReplicas() {
         Set<SessionId> available = new HashSet<>();
         for (SimulatedReplica replica : replicas)

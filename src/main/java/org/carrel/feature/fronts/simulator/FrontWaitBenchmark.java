@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.PriorityQueue;
 
-/// Compares the waiting times of several independent fronts that share the same replicas with those of an ideal central
-/// queue. Utilization is 85%, connections last 200 ms on average (exponentially distributed), and messages take up to
+/// Compares how long clients wait for a service replica in two designs: several independent TCP fronts that share the
+/// replicas, and one ideal central queue.
+///
+/// Utilization is 85%. Connection durations are exponentially distributed, with a mean of 200 ms. Messages take up to
 /// 0.5 ms each way.
 public final class FrontWaitBenchmark {
     private static final int CLIENTS = 20_000;
@@ -15,8 +17,9 @@ public final class FrontWaitBenchmark {
     private static final long MEAN_DURATION = 200_000;
     private static final long NO_TIMEOUT = 3_600_000_000L;
 
-    /// @param oursP99 the 99th percentile of the waiting time in milliseconds, averaged over all runs
-    /// @param centralP99 the same value for the central queue
+    /// @param oursP99 the 99th percentile of the waiting time at Carrel's TCP fronts, in milliseconds, averaged
+    ///     over all runs
+    /// @param centralP99 the same statistic for an ideal central queue
     public record Row(int fronts, int replicas, int seats, double oursP99, double centralP99) {
         public double ratio() {
             return oursP99 / centralP99;
@@ -73,7 +76,8 @@ public final class FrontWaitBenchmark {
         return new Row(fronts, replicas, seats, ours / 1000, central / 1000);
     }
 
-    /// Computes the waiting times in a central first-come, first-served queue, including the time for the greeting.
+    /// Computes each client's waiting time in a central first-come, first-served queue. A wait lasts until the
+    /// replica has sent its protocol greeting.
     private static List<Long> central(List<SimulatedFront.Client> clients, int seats) {
         PriorityQueue<Long> free = new PriorityQueue<>(Collections.nCopies(seats, 0L));
         List<Long> waits = new ArrayList<>();

@@ -16,11 +16,11 @@ import org.carrel.feature.fronts.model.BalancerEffect;
 import org.carrel.feature.fronts.model.BalancerEvent;
 import org.carrel.feature.fronts.model.BalancerState;
 
-/// Simulates one front from its start until it crashes. The real `BalancerState` makes all decisions.
+/// Simulates one TCP front from its start until it crashes. The real `BalancerState` makes all decisions.
 final class SimulatedFront {
     /// The timeout for a connection attempt that gets no response.
     private static final long CONNECT_TIMEOUT = 5_000_000;
-    /// The time from connecting until the greeting is sent.
+    /// The time between a replica accepting a connection and sending its protocol greeting.
     static final long GREETING_DELAY = 2_000;
 
     /// @param work the duration of the connection, in microseconds
@@ -31,7 +31,7 @@ final class SimulatedFront {
     static final class Connection {
         final Client client;
         final SimulatedReplica replica;
-        /// Whether the front has learned the result of the connection attempt.
+        /// Whether the TCP front has learned the result of the connection attempt.
         boolean answered;
 
         Connection(Client client, SimulatedReplica replica) {
@@ -46,9 +46,10 @@ final class SimulatedFront {
     private final FrontSimulation world;
     private final BalancerState balancerState;
     private final FrontRules rules;
-    /// The clients that have been neither connected nor rejected, against which `BalancerState` is checked.
+    /// The clients that have been neither connected nor rejected. The simulation uses this map to check
+    /// `BalancerState`.
     private final Map<Long, Client> unassigned = new HashMap<>();
-    /// The unassigned clients for which no connection attempt is in progress.
+    /// The clients that are waiting for a replica and have no connection attempt in progress.
     private final TreeMap<Long, Client> queue = new TreeMap<>();
     private final Map<SessionId, Subscription> subscriptions = new HashMap<>();
     private final Set<Connection> open = new LinkedHashSet<>();
@@ -107,7 +108,8 @@ final class SimulatedFront {
             world.sendReliably(() -> subscription.replica().limiter.unsubscribe(subscription));
     }
 
-    /// @param about the client that joins the queue unless an effect routes or rejects it
+    /// Passes the event to `BalancerState` and executes the resulting effects.
+    /// @param about the client to add to the queue, if any. An effect may route or reject this client immediately
     private void dispatch(BalancerEvent event, Optional<Client> about) {
         world.note(number, event);
         List<BalancerEffect> effects = balancerState.on(event, Instant.EPOCH.plusNanos(world.scheduler.now() * 1000));

@@ -11,7 +11,7 @@ final class SimulatedReplica {
     final SessionId id;
     final int number;
     final ConnectionLimiter<SimulatedFront.Subscription> limiter = new ConnectionLimiter<>();
-    /// The actual connections, against which the limiter is checked.
+    /// The connections that are actually open. The simulation uses this set to check the `ConnectionLimiter`.
     final Set<SimulatedFront.Connection> connections = new LinkedHashSet<>();
     private final FrontSimulation world;
     boolean alive = true;
@@ -52,7 +52,8 @@ final class SimulatedReplica {
         notifyNextWaiter();
     }
 
-    /// Notifies the next waiting front, in the same way as `ConnectionLimiters`.
+    /// Tells the next waiting TCP front that this replica has free capacity, as `ConnectionLimiters` does in
+    /// production.
     void notifyNextWaiter() {
         limiter.pollSubscriber().ifPresent(subscription -> {
             world.send(this, () -> subscription.front().onNotified(subscription));

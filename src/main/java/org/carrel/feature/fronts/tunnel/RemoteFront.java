@@ -40,7 +40,7 @@ public record RemoteFront(
         }
     }
 
-    /// Opens a WebSocket to the front.
+    /// Opens a WebSocket to the TCP front on the gateway.
     /// @throws TunnelRefusedException if the gateway or the proxy refuses the connection
     public WebSocketStream open() throws IOException {
         Socket socket = connect();

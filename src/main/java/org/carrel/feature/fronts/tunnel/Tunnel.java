@@ -19,7 +19,7 @@ public final class Tunnel implements AutoCloseable {
     public static final int MAX_CONNECTIONS = 500;
     private static final int BACKLOG = 128;
     private static final int BUFFER_SIZE = 32 * 1024;
-    /// How long to wait for a client to close its connection after it has been sent the end of the stream.
+    /// After the server's data has ended, the tunnel waits this long for the client to close the connection.
     private static final Duration LINGER = Duration.ofSeconds(10);
 
     private final ServerSocket listener;

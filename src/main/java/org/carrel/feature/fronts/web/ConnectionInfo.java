@@ -3,14 +3,15 @@ package org.carrel.feature.fronts.web;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to a TCP front, and the process that is dedicated to it.
-/// @param id the ID for terminating the connection, made of the node and the PID; absent while the connection is
-///     waiting
-/// @param state `waiting`, `idle`, `busy`, or `left` if the client has disconnected; more values may be added
-/// @param client the client's address and, if authenticated, its user; absent if no longer known
+/// A connection to a TCP front, and the process that serves it.
+/// @param id the node name and the PID, such as `n2-4711`. Use this ID to close the connection. Absent while the
+///     connection is waiting
+/// @param state `waiting`, `idle`, `busy` or `left`. `left` means that the client has disconnected. More values may be
+///     added
+/// @param client the client's address, and the user name if the client authenticated. Absent if no longer known
 /// @param gateway the node to which the client connected
 /// @param node the node on which the process runs
-/// @param receivedBytes the bytes received from the client; this field and `sentBytes` are absent if the gateway did
+/// @param receivedBytes the bytes received from the client. This field and `sentBytes` are absent if the gateway did
 ///     not report them
 /// @param cpuPercent the current CPU usage of the process and its descendants, as a percentage of one core
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -15,11 +15,11 @@ import org.carrel.feature.fronts.service.FrontConnectionList.State;
 import org.carrel.session.access.FrontClient;
 import org.jspecify.annotations.Nullable;
 
-/// Combines the two reports about each front connection: one from the gateway, and one from the node that runs the
-/// serving process. The methods have no side effects.
+/// Combines the two reports about each connection to a TCP front. One report comes from the gateway, and the other from
+/// the node that runs the serving process. The methods have no side effects.
 final class ConnectionMapper {
-    /// The CPU usage, as a percentage of one core, above which a process counts as busy if no gateway reports its
-    /// connection.
+    /// If no gateway reports a connection's state, the state is inferred from the serving process's CPU usage.
+    /// Above this percentage of one core, the connection counts as busy.
     private static final double BUSY_CPU_PERCENT = 5;
 
     private record ReplicaOnNode(NodeName node, AtReplica replica) {}

@@ -20,8 +20,8 @@ import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter.Type;
 
-/// Provides the REST endpoints that list the front connections of the whole cluster and stop the process that serves a
-/// connection. Any node can handle these requests.
+/// Provides the REST endpoints for connections to TCP fronts. One endpoint lists the connections of the whole cluster.
+/// The other stops the process that serves a connection. Any node can handle these requests.
 public record ConnectionResources(Nodes nodes, Views views, Audit audit) {
     /// Lists the connections to TCP fronts.
     public static final String CONNECTIONS = ApiProtocol.ROOT + "/connections";

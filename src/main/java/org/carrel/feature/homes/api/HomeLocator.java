@@ -5,6 +5,6 @@ import org.carrel.domain.placement.HomeLocations;
 /// Reports which node stores each home directory.
 @FunctionalInterface
 public interface HomeLocator {
-    /// Returns no locations if homes are on a shared file system.
+    /// Returns each user's home node. The result is empty if home directories are on a shared file system.
     HomeLocations locations();
 }

@@ -16,6 +16,7 @@ public interface StoredHomes {
     /// Reads the locations of homes, whichever version wrote them.
     HomeLocations storedLocations(Settings settings) throws IOException;
 
-    /// Records that the homes of other nodes are on this disk now. Their locations change when Carrel next starts.
+    /// Records that the home directories of the nodes in `others` were restored to this disk. Carrel updates their
+    /// recorded locations at its next startup.
     void takeOver(Settings settings, Set<NodeName> others) throws IOException;
 }

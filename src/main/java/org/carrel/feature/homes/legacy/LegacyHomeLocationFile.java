@@ -14,8 +14,8 @@ import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the file `home/book` of earlier versions. Each line is either `node NAME`, with this node's name, or `home
-/// USER NODE VERSION`.
+/// Reads the file `home/book`, in which earlier Carrel versions stored the locations of home directories. A line `node
+/// NAME` gives this node's name. A line `home USER NODE VERSION` gives one location.
 /// @param node the name that this node had when the file was written
 record LegacyHomeLocationFile(Optional<NodeName> node, HomeLocations locations) {
     static final Path PATH = Path.of("home", "book");
@@ -23,7 +23,8 @@ record LegacyHomeLocationFile(Optional<NodeName> node, HomeLocations locations) 
     private static final Logger log = LoggerFactory.getLogger(LegacyHomeLocationFile.class);
     private static final int MAX_BYTES = 4 << 20;
 
-    /// Ignores invalid lines, because the other nodes know the same locations.
+    /// Reads the file and skips invalid lines. Skipping is safe, because the other nodes also know the locations of
+    /// all home directories.
     /// @throws IOException if the file exists and cannot be read
     static LegacyHomeLocationFile read(Path stateDirectory) throws IOException {
         Path file = stateDirectory.resolve(PATH);

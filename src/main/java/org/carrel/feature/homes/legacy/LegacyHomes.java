@@ -24,14 +24,16 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.service.HomeRegistry;
 
-/// Imports and exchanges home directory locations in the format of earlier versions. Each older node announces a digest
-/// of its locations, and fetches the whole list from any node whose digest differs.
+/// Imports and exchanges home directory locations in the format of earlier Carrel versions. In those versions, each
+/// node announces a digest of its list of locations. If another node's digest differs, the node fetches that node's
+/// whole list.
 public final class LegacyHomes implements LegacyState {
     public static final String PATH = "/v1/home/book";
     public static final NodeCall<Request, LocationList> CALL =
             NodeCall.legacy(PATH, NodeCall.ANY, NodeCall.ANY, Request.class, LocationList.class);
 
-    /// The delay between polls, which is needed because the call returns the whole list immediately.
+    /// The pause between two requests for the list of home directory locations. The other node answers immediately
+    /// instead of waiting for a change.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final HomeRegistry registry;
@@ -60,7 +62,8 @@ public final class LegacyHomes implements LegacyState {
         this.accounts = accounts;
     }
 
-    /// Reads the locations from an earlier version's state directory. The result is empty for any other directory.
+    /// Reads the home directory locations that an earlier Carrel version wrote to the state directory. The result
+    /// is empty if there is no such file.
     public static HomeLocations storedIn(Path stateDirectory) throws IOException {
         return LegacyHomeLocationFile.read(stateDirectory).locations();
     }
@@ -83,7 +86,8 @@ public final class LegacyHomes implements LegacyState {
             AtomicFile.replace(nameFile, (legacyFile.node().get() + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Returns the digest that this node announces. Nodes with the same locations compute the same 16 hex digits.
+    /// Returns a 16-digit hex digest of the home directory locations that this node knows. Nodes with the same
+    /// locations announce the same digest.
     public synchronized String digest() {
         long version = registry.version();
         if (version == digestVersion) return digest;
@@ -95,8 +99,8 @@ public final class LegacyHomes implements LegacyState {
         return digest;
     }
 
-    /// Exports all locations. Those of removed accounts are included, because a new user with the same name needs a
-    /// higher version.
+    /// Exports all home directory locations, even those of removed accounts. If a user name is reused, the new
+    /// location must get a higher version number than the old one. The receiver needs the old entry for that.
     private LocationList exportLocations() {
         return new LocationList(registry.stored().entries().entrySet().stream()
                 .map(home -> new Line(

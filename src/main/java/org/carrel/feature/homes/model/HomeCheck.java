@@ -10,11 +10,10 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.machine.NodeName;
 
-/// Decides, on a home's node, whether the home or one of its replicas is the better copy. A missing, empty or older
-/// home is never replicated.
-///
+/// Decides whether a home directory is good or must be recovered from a replica. The check runs on the home node. A
+/// missing, empty or outdated home directory never overwrites its replica.
 /// @param replicas the replicas on the nodes that responded, including this node
-/// @param isInUse whether a session is using the home, in which case the home cannot be replaced now
+/// @param isInUse whether a session is using the home directory. A directory in use cannot be replaced
 /// @param allResponded whether all nodes that could have a replica responded
 public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, boolean isInUse, boolean allResponded) {
     /// @param holder the node that stores the replica
@@ -29,13 +28,13 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
         /// Sessions can use the home, and it can be replicated.
         record Good() implements Verdict {}
 
-        /// Sessions can use the home, but it must not replace a replica.
+        /// Sessions can use the home directory, but it must not be copied over an existing replica.
         record DoNotReplicate() implements Verdict {}
 
         /// The replica on the node `holder` must become the home before a session starts.
         record Recover(NodeName holder) implements Verdict {}
 
-        /// The home is missing, and a node that did not respond may have its replica. No session may start.
+        /// The home directory is missing, and its replica may be on an unresponsive node. No session may start.
         record Wait() implements Verdict {}
 
         /// The home is missing and has no replica. The next session starts with an empty home.
@@ -87,8 +86,8 @@ public record HomeCheck(NodeName node, StoredCopy home, List<Replica> replicas, 
                 .equals(home.label().lineage().map(Lineage::home));
     }
 
-    /// Returns whether this node previously replicated another home, which has been replaced by a directory without
-    /// history. This happens after restoring a backup from an earlier version of Carrel.
+    /// Returns whether the home directory lost its history after this node sent the replica. This happens when a
+    /// backup from an earlier Carrel version is restored over the directory.
     private boolean wasReplaced(Replica replica) {
         return replica.source().equals(node)
                 && replica.generation() > 0

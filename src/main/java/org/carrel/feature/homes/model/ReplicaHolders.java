@@ -8,14 +8,14 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.RendezvousHash;
 import org.carrel.domain.user.Owner;
 
-/// Selects the node that stores a home's replica. The current holder is kept as long as possible. Otherwise the first
-/// node with free space is selected, in rendezvous order of the user.
+/// Selects the node that stores the replica of a home directory. A replica stays on its current node as long as
+/// possible. For a new replica, the nodes with free space are ranked by rendezvous hashing of the user name.
 public final class ReplicaHolders {
     private ReplicaHolders() {}
 
-    /// A node other than the home node.
-    /// @param isResponding whether the node just responded. An unresponsive holder is not replaced as long as it is
-    ///     listed as a candidate
+    /// A node that could store the replica. The home node is never a candidate.
+    /// @param isResponding whether the node just responded. If an unresponsive candidate has the replica, no other
+    ///     node is selected
     /// @param hasRoom whether the node has space for new replicas
     /// @param replicaTime the time of the replica that the node stores, if any
     public record Candidate(NodeName node, boolean isResponding, boolean hasRoom, Optional<Instant> replicaTime) {}

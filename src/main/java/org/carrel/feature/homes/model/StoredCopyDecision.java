@@ -2,20 +2,21 @@ package org.carrel.feature.homes.model;
 
 import org.carrel.domain.home.StoredCopy;
 
-/// Decides what a node does with a home or a replica on its disk, given who owns the copy and where the user's home is.
-///
+/// Decides what a node does with a home directory or replica on its disk. The decision depends on who owns the files
+/// and on which node is the user's home node.
 /// @param isInUse whether a session on this node is using the user's files
-/// @param wasHome whether the directory is known to have been the user's home, even if it has no lineage yet
+/// @param wasHome whether the directory is known to have been the user's home, even if its label records no history yet
 public record StoredCopyDecision(
         StoredCopy copy, Ownership ownership, Location location, boolean isInUse, boolean wasHome) {
-    /// How the label's account relates to the user whose name is in the directory's path.
+    /// The result of comparing a directory's two owners: the account in its label and the user name in its path.
     public enum Ownership {
         CURRENT,
-        /// The label has no account, or it has an account that the user owns besides the current one.
+        /// The directory belongs to the user, but its label needs the current account ID. The label has either
+        /// no ID or another ID of the same user.
         TO_BE_UPDATED,
-        /// The account was removed, or it has another name now.
+        /// The account in the directory's label was removed or renamed.
         GONE,
-        /// This node has not received the account yet.
+        /// This node does not know the account in the directory's label yet.
         UNKNOWN
     }
 
@@ -30,10 +31,10 @@ public record StoredCopyDecision(
 
     public enum Action {
         KEEP,
-        /// Write the user's current account into the label.
+        /// Write the user's current account ID into the directory's label.
         SET_ACCOUNT,
         START_LINEAGE,
-        /// Make the copy inaccessible until a user owns the account again.
+        /// Make the directory inaccessible until its account belongs to a user again.
         HOLD_FOR_ACCOUNT,
         /// Make the copy inaccessible until its files have been returned to the user's current home.
         HOLD_FOR_RETURN,

@@ -33,7 +33,7 @@ final class BytePipe implements AutoCloseable {
         }
     }
 
-    /// Returns the available bytes, an empty array if the timeout expires, or an empty `Optional` at the end of the
+    /// Returns the available bytes. Returns an empty array on a timeout, and an empty `Optional` at the end of the
     /// stream.
     synchronized Optional<byte[]> read(int maxBytes, Duration timeout) throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -83,8 +83,8 @@ final class BytePipe implements AutoCloseable {
         };
     }
 
-    /// Returns a stream that writes to the pipe. Closing the stream does not close the pipe, because only the
-    /// pipe's owner knows whether the transfer succeeded.
+    /// Returns a stream that writes to the pipe. Closing the stream leaves the pipe open. The pipe's creator must
+    /// close it, because only the creator knows whether the transfer succeeded.
     OutputStream output() {
         return new OutputStream() {
             @Override

@@ -17,7 +17,8 @@ import org.carrel.feature.homes.service.HomeService.Answer;
 /// Lists and restores replicas of home directories by querying every node.
 public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    /// A restore waits longer, because a slow node may have the newest or the only replica.
+    /// How long a restore waits for the nodes to list their replicas. This exceeds `TIMEOUT`, because a slow node
+    /// may have the newest or the only replica.
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
@@ -63,7 +64,8 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas {
         }
     }
 
-    /// Sorts replicas by lineage. Timestamps from the nodes' clocks only break ties.
+    /// Sorts replicas by their recorded history (`Lineage`), newest first. Timestamps from the nodes' clocks only
+    /// break ties.
     private static void sortNewestFirst(List<LocatedReplica> replicas) {
         Map<LocatedReplica, Long> newerOnes = new HashMap<>();
         for (LocatedReplica one : replicas)

@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /// The part of the disk that replicas must leave free for the sessions on this node.
 public record DiskReserve(int freePercent, Usage disk) {
-    /// Beyond this size, a transfer must leave one more percent free. A large home therefore never uses up the space
-    /// that the updates of the small homes need.
+    /// A replica transfer above this size must leave an extra 1% of the disk free. That space stays available for
+    /// updating the replicas of small home directories.
     static final long LARGE_TRANSFER_BYTES = 8 << 20;
 
     public interface Usage {
@@ -23,7 +23,8 @@ public record DiskReserve(int freePercent, Usage disk) {
         });
     }
 
-    /// Returns the reason why a transfer that has received this many bytes must stop, if any.
+    /// If the disk is too full to continue a transfer, returns a message that says so.
+    /// @param receivedBytes the size of the transfer so far
     Optional<String> problem(long receivedBytes) {
         try {
             double free = disk.freePercent();

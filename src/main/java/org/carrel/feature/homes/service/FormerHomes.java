@@ -7,9 +7,10 @@ import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.Owner;
 
-/// Recognizes the directories on this node that are or were homes, although an earlier version left them without a
-/// lineage. Only a directory that existed when the node started can be one. A later directory without a lineage was
-/// created for an app without files.
+/// Recognizes the current and former home directories that an earlier Carrel version left on this node.
+///
+/// Those directories have no `Lineage`. Neither do the directories of apps that keep no files. To tell them apart, this
+/// class considers only directories that existed when Carrel started.
 final class FormerHomes {
     private final Set<Owner> recordedAtStart = new HashSet<>();
     private final Set<Owner> unlabeledAtStart = new HashSet<>();
@@ -20,13 +21,14 @@ final class FormerHomes {
         recordedAtStart.add(user);
     }
 
-    /// Records that the user's home was restored on another node. That node may report this long after the former
-    /// home is gone.
+    /// Records that another node has restored the user's home directory from a replica. That report can arrive long
+    /// after the old directory on this node is gone.
     synchronized void noteRestoredElsewhere(Owner user) {
         restoredElsewhere.add(user);
     }
 
-    /// Call this with all copies on the disk, before any of them is labeled.
+    /// Records which home directories have no `Lineage`. Call this method before labeling any directory.
+    /// @param onDisk all home directories and replicas on this node
     synchronized void update(List<StoredCopy> onDisk) {
         Set<Owner> withoutLineage = new HashSet<>();
         for (StoredCopy copy : onDisk) {

@@ -19,13 +19,15 @@ import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Returns held copies to the users who own them. A former home becomes the home again if the user has none. Otherwise,
-/// the files that differ are put in a folder in the current home, because only the user knows which version is correct.
+/// Gives users back the home directories and replicas that Carrel has set aside.
+///
+/// If the user has no home directory, the former one is reinstated. Otherwise, the files that differ go into a folder
+/// in the current home directory. Only the user knows which version of a file is correct.
 final class HeldCopies {
     private static final Logger log = LoggerFactory.getLogger(HeldCopies.class);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(10);
-    /// How long attempts must fail before administrators are alerted. Shorter failures are normal while a node
-    /// starts, or while another transfer for the user is running.
+    /// If returning a user's files keeps failing for this long, administrators are alerted. Brief failures are
+    /// normal while a node starts, or while another transfer for the user is running.
     private static final Duration REPORT_AFTER = Duration.ofMinutes(1);
 
     private final HomeReconciler.Parts parts;
@@ -34,7 +36,8 @@ final class HeldCopies {
     private final Map<Owner, Failing> failing = new ConcurrentHashMap<>();
 
     private record Failing(Instant since, Instant last) {
-        /// The delay grows with the time that the attempts have been failing.
+        /// Returns when to try again. The delay is half as long as the failures have lasted, up to
+        /// `MAX_RETRY_DELAY`.
         Instant retryAt() {
             Duration delay = Duration.between(since, last).dividedBy(2);
             return last.plus(delay.compareTo(MAX_RETRY_DELAY) < 0 ? delay : MAX_RETRY_DELAY);

@@ -15,8 +15,8 @@ import org.carrel.domain.user.Owner;
 ///
 /// If no `Replicator` runs, sessions are not delayed, because nothing could be recovered.
 final class HomeGate {
-    /// The maximum wait, which must be shorter than the lifetime of a placement lock. The placement retries after a
-    /// timeout.
+    /// How long a start request waits for the check of the user's home directory. The request is retried after a
+    /// timeout. The wait must be shorter than the request's lock (`KeyLock.TOKEN_TTL`).
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
     private final HomeRegistry registry;
@@ -29,13 +29,15 @@ final class HomeGate {
         /// Whether there is no other node that could have a replica.
         boolean isAlone();
 
-        /// Returns whether every currently reachable node was queried in a completed round.
+        /// Returns whether a completed check has asked each currently reachable node for its replicas.
         boolean hasAskedAll();
 
         void checkSoon();
     }
 
-    /// @param location the result applies only as long as this is the home's location
+    /// The result of checking one home directory.
+    /// @param location the directory's location at the time of the check. If the directory moves, the result no
+    ///     longer applies
     private record Result(Entry location, Optional<String> problem) {}
 
     HomeGate(HomeRegistry registry) {
@@ -51,7 +53,8 @@ final class HomeGate {
         checker = Optional.of(running);
     }
 
-    /// @return false if the check has not finished in time
+    /// Waits until the user's home directory has been compared with its replicas.
+    /// @return false on a timeout
     boolean awaitChecked(Owner user) throws InterruptedException {
         if (isChecked(user)) return true;
         checker.ifPresent(Checker::checkSoon);
@@ -96,8 +99,8 @@ final class HomeGate {
         notifyAll();
     }
 
-    /// Records that the user's first session is about to create the directory, so that its absence is not treated
-    /// as data loss.
+    /// Records that the user's first session is about to create the home directory. Until then, the missing
+    /// directory does not count as data loss.
     void noteCreated(Owner user, Entry location) {
         created.add(user);
         record(user, location, Optional.empty());

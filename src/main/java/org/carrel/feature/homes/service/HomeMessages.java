@@ -35,7 +35,8 @@ public final class HomeMessages {
         }
     }
 
-    /// @param account absent if the sender runs an earlier version, or if the owner is not a person
+    /// The location of one home directory.
+    /// @param account absent if the sender runs an earlier Carrel version, or if the owner is not a person
     public record Line(
             String user,
             String node,

@@ -11,7 +11,8 @@ import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 
 /// Determines who owns a home directory, by comparing the user name in its path with the account in its label.
 record HomeOwners(Accounts accounts) {
-    /// Returns the account that currently has the name, or empty for an owner without a persistent home.
+    /// Returns the account that currently has this user name. Returns empty for an owner without a persistent home
+    /// directory.
     Optional<AccountId> current(Owner user) {
         return accounts.ofHome(user);
     }
@@ -26,13 +27,14 @@ record HomeOwners(Accounts accounts) {
         return isCurrent ? Ownership.CURRENT : Ownership.UNKNOWN;
     }
 
-    /// Returns whether the files with this label belong to the user who currently has the name.
+    /// Returns whether the files with this label belong to `user`, and not to an earlier account with the same user
+    /// name.
     boolean owns(Owner user, HomeLabel label) {
         Ownership ownership = of(user, label.account());
         return ownership == Ownership.CURRENT || ownership == Ownership.TO_BE_UPDATED;
     }
 
-    /// The user to whom a held copy must be returned, if there is one.
+    /// Returns the user who should get back a directory that Carrel has set aside, if there is such a user.
     Optional<Owner> recipientOf(StoredCopy held) {
         if (held.user().hasPersistentHome() && owns(held.user(), held.label())) return Optional.of(held.user());
         return held.label().account().flatMap(accounts::nameOf);

@@ -31,16 +31,17 @@ import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ensures that every home directory and replica on this node belongs to the right account. It labels new directories,
-/// and sets aside those whose account is gone or whose user has a home on another node (see `StoredCopyDecision`).
-/// `HeldCopies` later returns them.
+/// Ensures that every home directory and replica on this node belongs to the right account.
 ///
-/// Each round reads the disk and the current accounts instead of relying on events. This also works on a node that was
-/// off when a user was removed.
+/// New directories get a label. A directory is set aside if its account is gone or if the user's home is now on another
+/// node; see `StoredCopyDecision`. `HeldCopies` later gives the files back to their owner.
+///
+/// Each round compares the disk with the current accounts. A node therefore also notices users who were removed while
+/// it was off.
 public final class HomeReconciler implements AlertSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HomeReconciler.class);
-    /// An account that no node has sent within this time is assumed not to exist, which can happen after an old
-    /// backup is restored.
+    /// How long to wait for other nodes to send an unknown account that a directory's label names. After this time,
+    /// the account counts as removed. Unknown accounts can appear when an old backup is restored.
     private static final Duration UNKNOWN_ACCOUNT_TIMEOUT = Duration.ofMinutes(2);
 
     private final Optional<LocalHomes> local;
@@ -51,12 +52,13 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
     private final PeriodicTask rounds;
     private final HomeProblems failures = new HomeProblems();
     private final Map<AccountId, Instant> unknownSince = new HashMap<>();
-    /// The accounts that owned the homes before this node synchronized with the cluster. Only the first round uses
-    /// this map.
+    /// The account that owned each home directory at startup, before this node synchronized with the cluster. Only
+    /// the first `runRound` uses this map.
     private Map<Owner, AccountId> ownersAtStart;
 
-    /// @param local this node's homes, or empty if homes are on a shared file system
-    /// @param replicator the replicator, without which files cannot be returned to another node
+    /// @param local this node's home directories, or empty if they are on a shared file system
+    /// @param replicator sends set-aside files to a home directory on another node. If empty, such files cannot be
+    ///     returned
     public record Parts(
             NodeName me,
             Optional<LocalHomes> local,
@@ -66,7 +68,8 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
             Views views,
             InstantSource time) {}
 
-    /// @param interval the time between rounds while no account or location changes
+    /// @param interval the time between checks. A change to an account or to a home directory's location triggers
+    ///     an earlier check
     public HomeReconciler(Parts parts, Duration interval) {
         this.local = parts.local();
         this.owners = new HomeOwners(parts.accounts());
@@ -104,7 +107,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
                 .stream().filter(copy -> copy.kind() == Kind.HELD).toList());
     }
 
-    /// @return whether the copy is held now
+    /// @return whether the directory was set aside
     private boolean reconcile(StoredCopy copy) throws IOException {
         Owner user = copy.user();
         if (local.filter(homes -> homes.isChanging(user)).isPresent()) return false;
@@ -139,7 +142,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
         if (!parts.copies().hold(copy, isAccountGone)) return false;
         local.ifPresent(homes -> homes.formerHomes().remove(copy.user()));
         log.info(
-                "set aside a user's files user={} copy={} because=\"{}\"",
+                "set aside a user's files user={} copy={} reason=\"{}\"",
                 copy.user(),
                 copy.kind(),
                 isAccountGone ? "the account was renamed or removed" : "the home directory is on another node");

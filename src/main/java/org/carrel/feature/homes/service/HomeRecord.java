@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param account absent if the owner is not a person
 public record HomeRecord(
         String node, long version, @Nullable String account) {
-    /// Agents may also write these records, because only the node that stores a home knows its location first-hand.
+    /// The record type for home directory locations. Agents may write these records as well as gateways, because
+    /// only the node that stores a directory knows its location first-hand.
     public static final RecordType<HomeRecord> TYPE = RecordType.of(
                     "homes", HomeRecord.class, HomeRecord::merge, HomeLocations.MAX_ENTRIES)
             .writtenBy(NodeGroup.ALL_NODES)

@@ -43,7 +43,7 @@ final class HomeRecovery {
     private final HomeProblems problems = new HomeProblems();
     private final HomeProblems notices = new HomeProblems();
     private final Map<Owner, Instant> recoveredAt = new HashMap<>();
-    /// The nodes that have taken over homes in this round.
+    /// The nodes whose replicas became home directories during the current round of checks.
     private final Set<NodeName> newHomes = new HashSet<>();
 
     HomeRecovery(
@@ -118,7 +118,9 @@ final class HomeRecovery {
         }
     }
 
-    /// @return the other nodes from which this node should now fetch the locations of homes
+    /// Ends a round of checks.
+    /// @return the other nodes that took over a home directory in this round. The caller should fetch the new
+    ///     locations from them
     Set<NodeName> finishRound(Instant now) {
         problems.retain(homes.registry()::isHere);
         recoveredAt.values().removeIf(at -> at.plus(NOTICE_TIME).isBefore(now));

@@ -23,14 +23,13 @@ import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records which node stores each user's home. The locations are kept in the replicated store, so every node knows them
-/// after a restart, even while a home's node is not responding.
+/// Records which node stores each user's home directory. The locations are kept in the replicated store. A restarted
+/// node therefore knows all locations, even if some home nodes are not responding.
 ///
-/// A location is valid only while its account still has the user name. A new account that reuses an old name has no
-/// home yet.
+/// A location belongs to an account. If a new account reuses a user name, that account starts without a home directory.
 public final class HomeRegistry {
     private static final Logger log = LoggerFactory.getLogger(HomeRegistry.class);
-    /// The file that contains the name that this node had when it last started.
+    /// The file that records this node's name as of the last startup.
     public static final String NAME_FILE = "node";
     /// The file that lists the nodes whose homes were restored to this disk, one per line.
     private static final String TAKEN_OVER_FILE = "taken-over";
@@ -45,16 +44,18 @@ public final class HomeRegistry {
         this.owners = new HomeOwners(accounts);
     }
 
-    /// Records that the homes of other nodes are on this disk now. Their locations change when Carrel next starts.
+    /// Records that the home directories of the nodes in `others` were restored to this disk. Carrel updates their
+    /// recorded locations at its next startup.
     public static void takeOver(Path directory, Set<NodeName> others) throws IOException {
         Files.createDirectories(directory);
         String lines = others.stream().map(node -> node + "\n").sorted().collect(Collectors.joining());
         AtomicFile.replace(directory.resolve(TAKEN_OVER_FILE), lines.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Updates the locations of the homes that are on this disk under another node's name. Call this method at
-    /// startup.
-    /// @param isCopied the disk is a copy of another node's disk, and the homes still belong to that node
+    /// Records this node as the location of home directories that are on its disk but still listed under another
+    /// node name. This happens after a rename or a restore. Call this method at startup.
+    /// @param isCopied true if this disk is a clone of another node's disk. The home directories then still belong
+    ///     to the original node
     public void followRenames(Path directory, boolean isCopied) throws IOException {
         Files.createDirectories(directory);
         Set<NodeName> lastName = names(directory.resolve(NAME_FILE));
@@ -111,7 +112,7 @@ public final class HomeRegistry {
         return HomeRecord.locations(records.all());
     }
 
-    /// Increases whenever `stored` changes.
+    /// Returns a number that increases whenever a stored location changes.
     public long version() {
         return records.version();
     }
@@ -124,8 +125,9 @@ public final class HomeRegistry {
         return owners.of(user, entry.account()) != Ownership.GONE;
     }
 
-    /// Merges locations that did not come through the store. An entry without an account is bound to the account that
-    /// has the name now, unless this node already knows the entry.
+    /// Merges home directory locations that did not arrive through the replicated store. An entry may lack an
+    /// account. If this node already knows the entry, the known account is kept. Otherwise the entry gets the
+    /// account that has the user name now.
     public void merge(HomeLocations others) {
         Map<String, HomeRecord> received = new HashMap<>();
         others.entries().forEach((user, entry) -> {
@@ -140,9 +142,9 @@ public final class HomeRegistry {
         records.merge(received);
     }
 
-    /// Records that the user's home is on this node from now on. This takes effect even if the disk is full, because
-    /// the files are already in place.
-    /// @throws IOException if the cluster has reached its limit of homes
+    /// Records that the user's home directory is now on this node. The files are already here, so the record takes
+    /// effect even if a full disk prevents saving it.
+    /// @throws IOException if the cluster has reached its limit of home directories
     Entry claim(Owner user) throws IOException {
         return records.enforce(user.value(), known -> {
                     long version = known.map(HomeRecord::version).orElse(0L) + 1;

@@ -12,7 +12,8 @@ import org.carrel.domain.user.Owner;
 /// method may block.
 ///
 /// The destination node drives a move. It calls `open` on the source node, reads the archive piece by piece, and then
-/// calls `arrived`. Until then, the source remains the home node, so an interrupted move changes nothing.
+/// calls `arrived`. The source stays the home node until the whole archive has arrived, so an interrupted move changes
+/// nothing.
 public interface HomeService {
     /// The maximum size of a piece.
     int MAX_PIECE_BYTES = 1 << 20;
@@ -25,23 +26,25 @@ public interface HomeService {
     /// @return the started move, or the reason for a refusal
     Answer<Move> fetch(Owner user, boolean files) throws IOException, InterruptedException;
 
-    /// Returns the latest move of the user's home to this node since the node started.
+    /// Returns the latest move of the user's home directory to this node. The node forgets its moves when it
+    /// restarts.
     Optional<Move> latest(Owner user) throws IOException, InterruptedException;
 
-    /// Makes the source node refuse new sessions that use the home, and start packing the home. The move is
-    /// canceled if no piece is requested for a minute.
+    /// Begins a move on the source node. The node starts packing the home directory and refuses new sessions that
+    /// would use it. If no piece is requested for a minute, the move is canceled.
     /// @return the ID of the archive, or the reason for a refusal
     Answer<String> open(Owner user, NodeName to) throws IOException, InterruptedException;
 
-    /// Returns the next piece, or repeats the previous one.
-    /// @param number the piece's number, starting at 0
+    /// Returns one piece of the home directory's archive. Only the next piece or the most recent piece can be
+    /// requested.
+    /// @param number the piece's sequence number, starting at 0
     Piece piece(String archiveId, long number) throws IOException, InterruptedException;
 
-    /// Tells the source node that the move has failed, so that the user's sessions can start on it again
+    /// Tells the source node that the move has failed. That node then accepts the user's sessions again
     /// immediately.
     void cancel(String archiveId) throws IOException, InterruptedException;
 
-    /// Tells the source node that the move is complete, so that it sets its copy aside.
+    /// Tells the source node that the move is complete. That node then sets its old directory aside.
     void arrived(Owner user, HomeLocations.Entry home) throws IOException, InterruptedException;
 
     /// @param bytes at most `MAX_PIECE_BYTES` bytes

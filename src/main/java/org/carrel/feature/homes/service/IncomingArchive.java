@@ -58,8 +58,8 @@ final class IncomingArchive extends BulkInputStream {
             throw new IOException("the received data does not match what was sent. Nothing was changed; try again");
     }
 
-    /// Checks that the source node still has the move open. Call this method before using the archive, because that
-    /// node may have timed out and started a session in the meantime.
+    /// Checks that the source node has not abandoned the move. Call this method before using the received files.
+    /// After a timeout, the source node may have started a session that changes the original files.
     /// @throws IOException if the source node has abandoned the move
     void confirm() throws IOException {
         next--;

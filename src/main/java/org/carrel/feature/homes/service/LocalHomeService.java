@@ -142,8 +142,8 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         }
     }
 
-    /// Creates an empty home. It gets a new lineage immediately, so that it is not mistaken for a home that has
-    /// lost its files.
+    /// Creates an empty home directory with a new `Lineage`. Without one, the directory would look like an old home
+    /// directory that has lost its files.
     private void createEmpty(Owner user) throws IOException, InterruptedException {
         files.unpack(user, InputStream.nullInputStream());
         StoredCopy home = copies.find(user, StoredCopy.Kind.HOME);
@@ -177,7 +177,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     }
 
     /// Notifies the source node of the completed move. A failure is harmless, because that node also learns of the
-    /// move from the store.
+    /// move from the replicated store.
     private static void notifySource(HomeService source, Owner user, HomeLocations.Entry entry)
             throws InterruptedException {
         try {
@@ -243,7 +243,8 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         return new Answer.Done<>(name);
     }
 
-    /// Returns the reason why the directory on this node might not contain the user's current files, if any.
+    /// Checks that this node's copy of the home directory has the user's current files. If that is in doubt,
+    /// returns the reason.
     private Optional<String> reasonNotToSend(Owner user) throws IOException, InterruptedException {
         if (!homes.gate().awaitChecked(user))
             return Optional.of(
@@ -316,8 +317,8 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /// Describes the known sessions on any node that use the user's home. Sessions on an unreachable node are
-    /// omitted, because they cannot be stopped.
+    /// Describes the sessions in the cluster that use the user's home directory. Sessions on an unreachable node
+    /// are omitted, because they cannot be stopped.
     private List<String> sessionsUsingHome(Owner user) {
         View view = views.current();
         Stream<String> here = view.sessions().values().stream()

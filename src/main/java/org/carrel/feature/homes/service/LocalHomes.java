@@ -22,26 +22,26 @@ import org.carrel.session.Homes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Provides home locations for session placement in a cluster without a shared file system. A session that uses a home
-/// runs on the home's node, and the first such session creates the home.
+/// Tells session placement where home directories are, in a cluster without a shared file system. A session that needs
+/// a home directory runs on the node that stores it. A user's first such session creates the directory.
 public final class LocalHomes implements Homes {
     private static final Logger log = LoggerFactory.getLogger(LocalHomes.class);
 
     private final HomeRegistry registry;
     private final Function<SessionKey, Optional<Owner>> homeOwner;
     private final HomeGate gate;
-    /// The reason why each of these homes accepts no session at the moment.
+    /// The home directories that are temporarily closed to new sessions, each with the reason.
     private final Map<Owner, String> closed = new ConcurrentHashMap<>();
-    /// Held for reading while a session is reserved, and for writing while a home is being closed.
+    /// A thread takes the read lock to reserve a session. `close` takes the write lock to wait for those threads.
     private final ReentrantReadWriteLock startLock = new ReentrantReadWriteLock();
     private final Set<Owner> arriving = ConcurrentHashMap.newKeySet();
     private final Set<Owner> started = ConcurrentHashMap.newKeySet();
     private final FormerHomes formerHomes = new FormerHomes();
     private final Map<Owner, AccountId> ownersAtStart = new HashMap<>();
 
-    /// Create this object before the store receives records from other nodes.
-    /// @param homeOwner returns the owner of the home that a session uses, which is the user or the app, or empty
-    ///     if the session uses no home
+    /// Create this object before the replicated store receives records from other nodes.
+    /// @param homeOwner returns whose directory a session uses: the user's or the app's. Returns empty if the
+    ///     session uses neither
     public LocalHomes(HomeRegistry registry, Function<SessionKey, Optional<Owner>> homeOwner) {
         this.registry = registry;
         this.homeOwner = homeOwner;
@@ -117,8 +117,10 @@ public final class LocalHomes implements Homes {
         void run() throws IOException, InterruptedException;
     }
 
-    /// Makes this node the user's home node and installs new files. If the existing directory may contain files
-    /// that exist nowhere else, it is first set aside, so that those files are returned to their owner.
+    /// Installs new files as the user's home directory, and makes this node the user's home node.
+    ///
+    /// An existing directory may contain the only copy of some files. Such a directory is set aside first, and its
+    /// owner gets the files back later.
     Entry replaceDirectory(Owner user, StoredCopies copies, Installation installation)
             throws IOException, InterruptedException {
         if (!arriving.add(user)) throw new IOException("the home directory of " + user + " is already being moved");
@@ -136,10 +138,10 @@ public final class LocalHomes implements Homes {
         }
     }
 
-    /// Refuses new sessions that use the user's home. When this method returns, every earlier session is in the
-    /// view.
+    /// Refuses new sessions that would use the user's home directory. Waits for reservations in progress, so that
+    /// the cluster view afterward shows all sessions that use the directory.
     /// @param reason the message for the user, including what to do next
-    /// @return false if the home is already closed
+    /// @return false if the directory is already closed to new sessions
     boolean close(Owner user, String reason) throws InterruptedException {
         if (closed.putIfAbsent(user, reason) != null) return false;
         startLock.writeLock().lockInterruptibly();
@@ -151,7 +153,8 @@ public final class LocalHomes implements Homes {
         Optional<T> run() throws IOException;
     }
 
-    /// Runs a step unless the home is closed. `close` waits for the step.
+    /// Runs `step` unless `close` has blocked the user's home directory. A concurrent `close` waits until the step
+    /// has finished.
     <T> Optional<T> unlessClosed(Owner user, Step<T> step) throws IOException {
         startLock.readLock().lock();
         try {
@@ -165,7 +168,8 @@ public final class LocalHomes implements Homes {
         closed.remove(user);
     }
 
-    /// Whether the user's home is being moved or recovered, so that its location and its directory may disagree.
+    /// Returns whether the user's home directory is being moved or recovered. Meanwhile, the recorded location may
+    /// not match where the files are.
     boolean isChanging(Owner user) {
         return closed.containsKey(user) || arriving.contains(user);
     }
@@ -184,8 +188,8 @@ public final class LocalHomes implements Homes {
                 .collect(Collectors.toSet());
     }
 
-    /// Returns the users whose home was used by a new session since the last call. Polling the view could miss a
-    /// short session.
+    /// Returns the owners of the home directories in which a session has started since the last call. Unlike
+    /// polling the cluster view, this also catches very short sessions.
     Set<Owner> takeStarted() {
         Set<Owner> users = Set.copyOf(started);
         started.removeAll(users);
@@ -196,14 +200,14 @@ public final class LocalHomes implements Homes {
         return formerHomes;
     }
 
-    /// Returns the accounts that owned each home when this node started. Directories without a label belong to
-    /// these accounts, even if their names have since been given to new accounts.
+    /// Returns the account that owned each home directory when Carrel started. An unlabeled directory belongs to
+    /// that account, even if a new account has since taken the user name.
     Map<Owner, AccountId> ownersAtStart() {
         return ownersAtStart;
     }
 
-    /// Sets whether the node is starting. During startup, other nodes can reach it before its `Replicator` exists,
-    /// so sessions that use a home must wait.
+    /// Sets whether Carrel is still starting up on this node. Session requests can arrive before the `Replicator`
+    /// exists to check home directories. Sessions that need a home directory therefore wait until startup ends.
     public void setStarting(boolean isStarting) {
         gate.setStarting(isStarting);
     }

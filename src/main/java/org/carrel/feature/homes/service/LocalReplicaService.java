@@ -33,20 +33,22 @@ import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Receives replicas of home directories from other nodes, and promotes a replica to the home when the home is lost or
-/// unreachable.
+/// Receives replicas of home directories from other nodes. If a home directory is lost or unreachable, this class makes
+/// its replica the new home directory.
 public final class LocalReplicaService implements ReplicaService, AutoCloseable {
-    /// How often a transfer compares the contents of all files, which reads the whole home on both nodes.
+    /// How often a replica is verified by comparing the contents of all files. A verification reads the whole
+    /// directory on both nodes.
     static final Duration VERIFY_EVERY = Duration.ofDays(7);
 
     private static final Logger log = LoggerFactory.getLogger(LocalReplicaService.class);
     private static final int MAX_TRANSFERS = 8;
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(20);
-    /// The timeout is short, because the next Carrel process waits for this one to exit.
+    /// How long shutdown waits for a canceled transfer. The wait is short, because the next Carrel process waits
+    /// for this process to exit.
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PRUNE_EVERY = Duration.ofHours(1);
-    /// How long the notice about a returned folder is shown to administrators.
+    /// How long administrators see the notice that a user got files back from a former home directory.
     private static final Duration NOTICE_TIME = Duration.ofDays(3);
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH.mm");
 
@@ -64,7 +66,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private final PeriodicTask pruning;
     private final Map<String, IncomingReplica> transfers = new ConcurrentHashMap<>();
     private final Set<Owner> restoring = ConcurrentHashMap.newKeySet();
-    /// The users whose last transfer failed while it was verifying.
+    /// The users whose replica verification failed during the last transfer.
     private final Set<Owner> unverified = ConcurrentHashMap.newKeySet();
 
     private volatile AlertSource problems = List::of;
@@ -212,10 +214,14 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         stored.prune(user);
     }
 
-    /// Returns `now` if this transfer is to verify the replica. After a verification has failed, the next transfer is
-    /// an ordinary one, so that a home that is too large to verify is still replicated.
+    /// Returns the verification time for the replica's new label. A result of `now` makes this transfer verify all
+    /// file contents.
+    ///
+    /// If a verification fails, the next transfer skips it. A home directory that is too large to verify is thus
+    /// still replicated.
     private Instant verifiedAt(Owner user, Instant now) {
-        // The replicas of an earlier version are first verified after a week, and not all during the upgrade.
+        // A replica from an earlier Carrel version is first verified when it is a week old. Otherwise the upgrade would
+        // verify all replicas at once.
         Optional<Instant> last = stored.of(user)
                 .map(replica ->
                         replica.label().transfer().map(Transfer::verified).orElse(replica.at()));
@@ -338,7 +344,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         }
     }
 
-    /// Returns notices about the users who have two differing sets of files.
+    /// Returns notices about the users who got files back from a former home directory, because those files
+    /// differed from their current files.
     List<AlertSource.Alert> returnedFiles() {
         HomeProblems notices = new HomeProblems();
         for (Returned folder : returned())

@@ -11,7 +11,8 @@ import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 
-/// Reads the locations of homes directly from other nodes, for a step that must not act on outdated locations.
+/// Asks other nodes directly for the locations of home directories. Use this class before an operation that must not
+/// rely on outdated locations.
 final class LocationRefresh {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

@@ -16,8 +16,8 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.ReplicaService.Inventory;
 
-/// Collects the alerts about homes from the other nodes. This is needed because administrators use a gateway's pages,
-/// but homes are stored on agents.
+/// Collects other nodes' alerts about home directories. The alerts arise on the agents that store the directories, but
+/// administrators read them on a gateway.
 public record OtherNodesHomeProblems(HomeRegistry registry, Views views, Nodes nodes) implements AlertSource {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 

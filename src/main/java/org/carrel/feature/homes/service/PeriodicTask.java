@@ -11,9 +11,10 @@ import org.slf4j.LoggerFactory;
 /// Runs a task on its own thread at regular intervals, and sooner on request.
 final class PeriodicTask implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeriodicTask.class);
-    /// The minimum pause between rounds, which combines a burst of requests into one round.
+    /// The minimum pause between two runs of the task. A burst of `runSoon` calls thus causes only one run.
     private static final Duration MIN_PAUSE = Duration.ofMillis(100);
-    /// The timeout is short, because a round may be blocked on a hanging disk.
+    /// How long `close` waits for the task to end. The wait is short, because the task may be blocked on an
+    /// unresponsive disk.
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
     private final Semaphore requests = new Semaphore(0);
@@ -31,7 +32,7 @@ final class PeriodicTask implements AutoCloseable {
                 .unstarted(Threads.untilInterrupted(() -> repeat(description, interval, task)));
     }
 
-    /// The first round starts at once.
+    /// Starts the thread, which runs the task at once.
     void start() {
         thread.start();
     }

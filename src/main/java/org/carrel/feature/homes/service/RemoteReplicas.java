@@ -15,14 +15,16 @@ public record RemoteReplicas(RemoteNode node) implements ReplicaService {
     /// This timeout is long because the other node's disk may be slow.
     private static final Duration DISK_TIMEOUT = Duration.ofSeconds(60);
 
-    /// A caller that queries all nodes applies its own timeout to this call.
+    /// Lists the replicas on the remote node. This call has a long timeout, so a caller that queries all nodes
+    /// applies its own.
     @Override
     public Inventory inventory() throws IOException, InterruptedException {
         return node.callAndDecode(
                 ReplicaCalls.REPLICAS, new NodeMessages.Nothing(), DISK_TIMEOUT, ReplicaMessages.Kept::kept);
     }
 
-    /// The sender's ID is not transmitted, because the other node reads it from this node's certificate.
+    /// Starts a transfer to the remote node. `from` is not sent, because the remote node identifies the sender by
+    /// its certificate.
     @Override
     public Answer<String> receive(Offer offer, NodeId from) throws IOException, InterruptedException {
         ReplicaMessages.Receiving receiving =

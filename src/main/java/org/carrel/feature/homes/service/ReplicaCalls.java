@@ -22,7 +22,7 @@ public final class ReplicaCalls {
             ReplicaMessages.Kept.class,
             (server, _, _) -> run(server, service -> ReplicaMessages.Kept.of(service.inventory())));
 
-    /// A home node sends this call to offer a replica to another node that may also run the user's sessions.
+    /// Offers a replica of a home directory to another agent. The home node makes this call.
     public static final NodeCall<ReplicaMessages.Receive, ReplicaMessages.Receiving> RECEIVE = new NodeCall<>(
             "/v1/replica/receive",
             AGENTS,
@@ -81,8 +81,8 @@ public final class ReplicaCalls {
         T apply(ReplicaService service) throws IOException, InterruptedException;
     }
 
-    /// Runs a replica operation and reports I/O errors to the calling node. A node without replicas, a full disk or
-    /// a closed transfer is an expected failure, not a bug.
+    /// Runs a replica operation and reports I/O errors to the calling node. Such errors are not bugs: replication
+    /// may be off, the disk may be full, or the transfer may have ended.
     private static <T> T run(NodeServer server, Operation<T> operation) throws InterruptedException {
         try {
             return operation.apply(server.api(ReplicaService.class));

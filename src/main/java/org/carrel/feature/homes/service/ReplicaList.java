@@ -37,7 +37,7 @@ final class ReplicaList {
     private static final String REPLICA = "replica";
     private static final String RESTORED = "restored";
     private static final String RETURNED = "returned";
-    /// How long the notice about a returned folder is shown to users.
+    /// How long users see the notice that they got files back from a former home directory.
     private static final Duration NOTICE_TIME = Duration.ofDays(14);
 
     private final Path file;
@@ -45,7 +45,7 @@ final class ReplicaList {
     private final Map<Owner, List<Replica>> restored = new TreeMap<>();
     private final Map<Owner, Returned> returned = new TreeMap<>();
 
-    /// Starts empty if the file cannot be read.
+    /// Loads the list from the file. If the file cannot be read, the list is empty.
     ReplicaList(Path file) {
         this.file = file;
         if (Files.notExists(file)) return;
@@ -85,7 +85,7 @@ final class ReplicaList {
         all.add(replica);
     }
 
-    /// The replicas that became homes, each with the home's former node.
+    /// Returns the replicas that have become home directories. Each entry names the former home node.
     synchronized List<Replica> restored() {
         return restored.values().stream().flatMap(List::stream).toList();
     }
@@ -100,10 +100,10 @@ final class ReplicaList {
         return Optional.ofNullable(replicas.get(user));
     }
 
-    /// Merges another node's list of restored homes. Every node keeps these entries for all homes, because a home
-    /// may be restored again on any node.
-    /// @param isThere tests whether a user's home is on the reporting node
-    /// @param reported the restored homes that the node reported
+    /// Merges another node's list of home directories that were restored from replicas. Every node keeps the whole
+    /// cluster's entries, because any node may be the next to restore the same directory.
+    /// @param isThere tests whether a user's home directory is on the reporting node
+    /// @param reported the entries from that node
     synchronized void mergeRestored(Predicate<Owner> isThere, List<Replica> reported) throws IOException {
         List<Replica> before = restored();
         restored.keySet().removeIf(isThere);
@@ -111,13 +111,14 @@ final class ReplicaList {
         if (!restored().equals(before)) write();
     }
 
-    /// Returns whether the user already has a replica or the limit allows another one.
+    /// Returns whether this node can store a replica for the user. The limit on the number of replicas applies only
+    /// to new replicas.
     synchronized boolean hasRoomFor(Owner user) {
         return replicas.containsKey(user) || replicas.size() < HomeLocations.MAX_ENTRIES;
     }
 
-    /// Updates the list to match these directories. A replica whose directory is missing is removed, even if a list
-    /// restored from a backup contains it.
+    /// Updates the list of replicas to match the directories on disk. An entry without a directory is removed. Such
+    /// entries can come from a restored backup.
     /// @param isComplete whether `onDisk` contains every replica on this node
     synchronized void reconcile(List<StoredCopy> onDisk, boolean isComplete) {
         Map<Owner, Replica> before = new HashMap<>(replicas);
@@ -150,8 +151,8 @@ final class ReplicaList {
         }
     }
 
-    /// Records that a former node has returned its files.
-    /// @param differed the folder, if any file differed
+    /// Records that the user's former home node, `old`, has sent back its copy of the user's files.
+    /// @param differed the folder with the files that differed from the current ones. Empty if none differed
     synchronized void recordReturn(Owner user, NodeName old, Optional<Returned> differed) throws IOException {
         differed.ifPresent(one -> returned.put(user, one));
         restored.getOrDefault(user, new ArrayList<>())

@@ -13,17 +13,18 @@ import org.carrel.launch.storage.ReplicaFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The sending end of a transfer. rsync runs on this node, and its bytes travel as calls to the other node.
+/// Sends a home directory to another node. rsync runs on this node, and this class relays its input and output through
+/// calls to the receiving node.
 record ReplicaSender(ReplicaFiles files, NodeId me) {
     private static final Logger log = LoggerFactory.getLogger(ReplicaSender.class);
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
-    /// Returns when the other node has stored the whole replica.
+    /// Sends a home directory to its replica. Blocks until the receiving node has stored all files.
     void send(StoredCopy home, ReplicaService to) throws IOException, InterruptedException {
         transfer(home, new Offer(home.user(), home.label(), false), to);
     }
 
-    /// Returns when the owner's home has all files of the held copy.
+    /// Sends a set-aside directory to its owner's current home directory. Blocks until all files have arrived.
     void sendBack(StoredCopy held, Owner owner, AccountId account, ReplicaService to)
             throws IOException, InterruptedException {
         transfer(held, new Offer(owner, held.label().with(account), true), to);
@@ -48,7 +49,8 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
         }
     }
 
-    /// Runs the rsync server. A failure is only logged, because it also fails the receiving end, which reports it.
+    /// Runs the rsync server. A failure is only logged here, because the receiving node also fails and reports the
+    /// error.
     private void serve(StoredCopy copy, Owner user, BytePipe incoming, BytePipe outgoing) throws InterruptedException {
         try (outgoing) {
             files.serve(copy, user, incoming.input(), outgoing.output());

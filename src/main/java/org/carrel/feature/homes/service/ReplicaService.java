@@ -14,20 +14,21 @@ import org.carrel.feature.homes.service.HomeService.Answer;
 /// One node's operations on replicas of home directories, called locally or over a peer connection. Every method may
 /// block.
 ///
-/// The sending node calls `receive`, and then relays bytes between the `ReplicaFiles` of both nodes. It passes its own
-/// output to `write`, and calls `read` for the receiver's output until the transfer is finished.
+/// The sending node starts a transfer with `receive`. It then sends its rsync output with `write` and fetches the
+/// receiver's rsync output with `read`, until the transfer is finished.
 public interface ReplicaService {
     /// The maximum number of bytes in a `write` or a `read`.
     int MAX_PIECE_BYTES = 512 << 10;
 
     Inventory inventory() throws IOException, InterruptedException;
 
+    /// A node's report on its replicas and home directories.
     /// @param replicas the replicas on this node's disk
-    /// @param restored the replicas that became homes on this node, whose former nodes may have more files; a node
-    ///     with an earlier version returns its files only if it is listed here
-    /// @param returned the folders that homes on this node have received recently
+    /// @param restored the replicas that became home directories on this node. The former home nodes may have more
+    ///     files. A former home node with an earlier Carrel version returns those files only if this list names it
+    /// @param returned the folders of files that former home nodes recently sent back to this node
     /// @param full the reason why this node accepts no transfers, if any
-    /// @param problems the alerts about this node's homes
+    /// @param problems the alerts about this node's home directories
     record Inventory(
             List<Replica> replicas,
             List<Replica> restored,
@@ -46,22 +47,27 @@ public interface ReplicaService {
         }
     }
 
-    /// @param home    the node that sent it
-    /// @param at      when its transfer started, by the clock of the node that stores it
-    /// @param missing which files could not be read; usually empty
+    /// A replica of a user's home directory.
+    /// @param home the node that sent the replica
+    /// @param at when the transfer started, by the receiving node's clock
+    /// @param missing the files that could not be read; usually empty
     record Replica(Owner user, NodeName home, Instant at, String missing, HomeLabel label, boolean isEmpty) {
-        /// Creates a replica without a label, as earlier versions report it.
+        /// Creates a replica without a label. Earlier Carrel versions report replicas this way.
         public Replica(Owner user, NodeName home, Instant at, String missing) {
             this(user, home, at, missing, HomeLabel.NONE, false);
         }
     }
 
+    /// The files that a user got back from a former home directory.
     /// @param from the node on which the files were written
-    /// @param folder the folder in the user's home that contains the differing files
+    /// @param folder the folder in the current home directory that contains the files. Only files that differed are
+    ///     included
     record Returned(Owner user, NodeName from, Instant at, String folder) {}
 
-    /// @param label    `HomeLabel.NONE` if the sender runs an earlier version
-    /// @param isReturn false to update the replica; true to add the files that differ to the home, in a new folder
+    /// An offer to send a user's files.
+    /// @param label `HomeLabel.NONE` if the sender runs an earlier Carrel version
+    /// @param isReturn if false, the files update the replica. If true, the files that differ go into a new folder
+    ///     in the user's home directory
     record Offer(Owner user, HomeLabel label, boolean isReturn) {}
 
     /// Starts a transfer. The transfer is canceled if the sender makes no call for a minute.
@@ -71,17 +77,18 @@ public interface ReplicaService {
 
     void write(String transfer, byte[] bytes) throws IOException, InterruptedException;
 
-    /// Returns the receiver's next output, and waits several seconds if there is none.
+    /// Returns the next rsync output of the receiving node. If no output is available, waits for several seconds.
     /// @throws IOException if the transfer has failed
     Piece read(String transfer) throws IOException, InterruptedException;
 
     /// @param last whether the transfer is finished
     record Piece(byte[] bytes, boolean last) {}
 
-    /// Makes the replica on this node the home, if the home's node is unreachable.
+    /// If the user's home node is unreachable, makes this node's replica the new home directory.
     Answer<Replica> restore(Owner user) throws IOException, InterruptedException;
 
-    /// Makes the replica on this node the home, because the home is missing, empty or older on its own node.
-    /// @param from the caller, according to its certificate; only the home's node may ask
+    /// Makes this node's replica the new home directory. The home node calls this method when its own directory is
+    /// missing, empty or outdated.
+    /// @param from the caller, according to its certificate. Any caller other than the home node is refused
     Answer<Replica> recover(Owner user, NodeId from) throws IOException, InterruptedException;
 }

@@ -87,8 +87,8 @@ final class ReplicaSurvey {
         return ReplicaHolders.choose(user, candidates);
     }
 
-    /// Returns the reason why no node has space for a replica. Returns empty if a node has space, even if it is not
-    /// responding at the moment.
+    /// If no node has space for a replica, returns the reason. A node that recently reported free space counts even
+    /// if it is not responding now.
     Optional<String> noSpaceReason() {
         if (reports.isEmpty()) return Optional.of("could not reach any other node that stores replicas");
         if (reports.values().stream().anyMatch(report -> report.full().isEmpty())) return Optional.empty();

@@ -32,8 +32,11 @@ import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends this node's homes to their replicas. A home is sent while its user works, once afterwards, once a day, and
-/// whenever it has no replica.
+/// Copies this node's home directories to their replicas. A directory is copied:
+/// * periodically while a session uses it
+/// * once more after its last session ends
+/// * daily while it is unused
+/// * whenever it has no replica
 final class ReplicaUpdates implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReplicaUpdates.class);
     private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
@@ -48,7 +51,7 @@ final class ReplicaUpdates implements AutoCloseable {
     private final Duration every;
     private final Nodes nodes;
     private final InstantSource time;
-    /// Identifies this run of Carrel in the lineages that it writes.
+    /// A random ID for this Carrel process. It is part of the writer ID in each `Lineage` that the process updates.
     private final String run =
             HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
 
@@ -57,10 +60,12 @@ final class ReplicaUpdates implements AutoCloseable {
     /// The users whose files may have changed since their last transfer started.
     private final Set<Owner> changed = ConcurrentHashMap.newKeySet();
     private final Map<Owner, Instant> lastAttempt = new ConcurrentHashMap<>();
-    /// The users whose last transfer ended after the current survey started. The survey may not show that transfer.
+    /// The users whose replica was updated after the current round began. The other nodes' reports in this round
+    /// may not include that update.
     private final Set<Owner> justSent = ConcurrentHashMap.newKeySet();
 
-    /// The users whose home was sent with a lineage that its label does not contain yet.
+    /// The users whose home directory was replicated while its label could not be updated. The replica has a
+    /// `Lineage` that the label still lacks.
     private final Set<Owner> unrecorded = ConcurrentHashMap.newKeySet();
 
     private final Map<Owner, Instant> unprotectedSince = new HashMap<>();
@@ -84,8 +89,10 @@ final class ReplicaUpdates implements AutoCloseable {
         this.time = time;
     }
 
-    /// Starts a round, and must be called before the survey. A home that was in use in the previous round also
-    /// counts as changed, because its user may have written files since.
+    /// Starts a round of replica updates. Call this method before `ReplicaSurvey.refresh`.
+    ///
+    /// Home directories in use count as changed. So do those that were in use in the previous round, because their
+    /// sessions may have written files since then.
     void startRound(Set<Owner> inUse) {
         changed.addAll(homes.takeStarted());
         changed.addAll(inUse);
@@ -111,7 +118,8 @@ final class ReplicaUpdates implements AutoCloseable {
         if (replicas.isEmpty() && diverged.isEmpty() && !mayCreateReplica) return;
         boolean isUrgent = replicas.isEmpty() || diverged.isPresent();
         if (!isDue(home, replicas.values(), isUrgent, now)) return;
-        // Prefer the node with a diverged replica. Offering it this home makes it set that replica aside for the user.
+        // Prefer the node with a diverged replica. When that node receives the offer, it sets the old replica aside for
+        // the user.
         Optional<NodeName> holder = diverged.or(() -> survey.chooseHolder(user));
         String writer = run + "." + location.version();
         if (holder.isPresent()) queue.add(user, () -> send(home, writer, holder.get()));
@@ -135,8 +143,8 @@ final class ReplicaUpdates implements AutoCloseable {
         return lastAttempt.getOrDefault(user, Instant.MIN).isBefore(now.minus(interval));
     }
 
-    /// Advances the home's generation. Does nothing during a move, because the moved home would then appear older
-    /// than its replica.
+    /// Increments the generation number in the home directory's label. Does nothing while the directory is being
+    /// moved. The moved copy would keep the old number and thus appear older than the replica.
     private Optional<StoredCopy> advance(StoredCopy home, String writer) throws IOException {
         return homes.unlessClosed(home.user(), () -> writeNextGeneration(home, writer));
     }
@@ -177,8 +185,8 @@ final class ReplicaUpdates implements AutoCloseable {
         }
     }
 
-    /// Advances the home's generation if its label can be written. A home on a full disk still needs a replica, so
-    /// it is sent with its current generation.
+    /// Increments the generation number in the home directory's label. If a full disk prevents that, returns the
+    /// directory with its current number, so that it can still be replicated.
     private Optional<StoredCopy> advanceIfPossible(StoredCopy home, String writer) throws IOException {
         try {
             return advance(home, writer);

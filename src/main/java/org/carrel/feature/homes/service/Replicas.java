@@ -19,6 +19,6 @@ public interface Replicas {
 
     Listing all() throws InterruptedException;
 
-    /// Makes the newest replica the home, if the home's node is unreachable.
+    /// If the user's home node is unreachable, makes the newest replica the new home directory.
     Answer<LocatedReplica> restore(Owner user) throws InterruptedException;
 }

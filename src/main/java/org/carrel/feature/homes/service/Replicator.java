@@ -34,13 +34,15 @@ import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a replica of each of this node's homes on another node. Each round asks the other nodes for their replicas,
-/// checks every home against them (`HomeRecovery`), and sends the good homes that are due (`ReplicaUpdates`).
+/// Replicates this node's home directories to other nodes. Each round has three steps:
+/// * Ask the other nodes which replicas they store.
+/// * Compare each home directory with its replicas (`HomeRecovery`).
+/// * Update the replicas that are due, if their home directory passed the check (`ReplicaUpdates`).
 public final class Replicator implements AlertSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Replicator.class);
     private static final Duration MAX_ROUND_INTERVAL = Duration.ofSeconds(15);
-    /// How long the first transfer of a new home waits while sessions are starting. A course can create sixty
-    /// almost empty homes at once.
+    /// While sessions are starting, new home directories wait up to this long for their first replica. A course can
+    /// create sixty almost empty directories at once.
     private static final Duration MAX_FIRST_COPY_DELAY = Duration.ofMinutes(1);
 
     private final LocalHomes homes;
@@ -55,10 +57,12 @@ public final class Replicator implements AlertSource, AutoCloseable {
     private final ReplicaUpdates updates;
     private final PeriodicTask rounds;
     private final Set<Contact> asked = ConcurrentHashMap.newKeySet();
-    /// The time since which every round has found starting sessions.
+    /// The beginning of the current period in which some session has always been starting. Empty if no session is
+    /// starting.
     private Optional<Instant> startsSince = Optional.empty();
 
-    /// A node appears in the view before its address is known, so it must be asked again once it has described itself.
+    /// A node that has been asked for its replicas. A node can appear in the cluster view before its address is
+    /// known. Once the address arrives, the node counts as a new contact and is asked again.
     private record Contact(NodeId node, boolean hasAddress) {
         static Contact of(OtherNode other) {
             return new Contact(other.id(), other.hint().isPresent());
@@ -181,8 +185,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
         }
     }
 
-    /// Fetches the locations of homes directly. The replicated store also delivers them, but possibly too late for
-    /// the next step.
+    /// Asks the given nodes for the locations of home directories. The replicated store also delivers the
+    /// locations, but possibly too late for the current round.
     private void fetchLocations(Set<NodeName> from) throws InterruptedException {
         if (!from.isEmpty()) LocationRefresh.from(from, homes.registry(), views.current(), nodes);
     }
@@ -201,7 +205,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
         return files.transferProblem().isEmpty();
     }
 
-    /// Sends the files of a held copy to the home of its owner, and returns when they are stored there.
+    /// Sends a set-aside directory to its owner's current home directory. Blocks until the files are stored there.
     void sendBack(StoredCopy held, Owner owner, NodeName home) throws IOException, InterruptedException {
         AccountId account = homes.registry().owners().current(owner).orElseThrow();
         sender.sendBack(held, owner, account, nodes.at(home).api(ReplicaService.class));

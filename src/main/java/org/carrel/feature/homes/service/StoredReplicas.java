@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /// removes obsolete replicas and snapshots.
 final class StoredReplicas {
     private static final Logger log = LoggerFactory.getLogger(StoredReplicas.class);
-    /// Replicas are updated daily, so a replica that is this much older than another is no longer being updated.
+    /// A replica is obsolete if another replica of the same home directory is newer by this much. A replica that is
+    /// still in use gets an update at least daily.
     private static final Duration OBSOLETE_AGE = Duration.ofDays(3);
 
     private final HomeRegistry registry;
@@ -37,7 +38,7 @@ final class StoredReplicas {
     private final InstantSource time;
     /// The users whose replica directory is being changed.
     private final Set<Owner> busy = ConcurrentHashMap.newKeySet();
-    /// Prevents the result of an older disk scan from overwriting a newer one in the list.
+    /// Serializes disk scans, so that an older scan cannot overwrite the result of a newer scan.
     private final ReentrantLock scanLock = new ReentrantLock();
 
     private volatile boolean wasScanned;
@@ -101,8 +102,10 @@ final class StoredReplicas {
         busy.remove(user);
     }
 
-    /// Ensures that receiving the offered home cannot overwrite changes that exist only in the replica. The caller
-    /// must hold the user's lock.
+    /// Prepares to overwrite the user's replica without losing changes that exist only there. If the replica is
+    /// newer than the offered files, the offer is refused. If the two have diverged, the replica is set aside.
+    ///
+    /// The caller must hold the lock from `tryLock`.
     /// @return the reason for refusing the offer, or empty to accept it
     Optional<String> prepareToReceive(Owner user, HomeLabel offered) throws IOException {
         StoredCopy replica = refresh(user);
@@ -123,8 +126,9 @@ final class StoredReplicas {
         return Optional.empty();
     }
 
-    /// Retires the replicas that are on the same node as their home, or that another node's replica has replaced.
-    /// @param elsewhere the replicas of a user on other nodes
+    /// Converts obsolete replicas to snapshots. A replica is obsolete if this node now has the home directory
+    /// itself, or if another node has a much newer replica.
+    /// @param elsewhere returns a user's replicas on other nodes
     void retireObsolete(Function<Owner, Map<NodeName, Replica>> elsewhere) throws IOException, InterruptedException {
         for (Replica replica : replicas()) {
             Owner user = replica.user();
@@ -169,7 +173,7 @@ final class StoredReplicas {
         }
     }
 
-    /// Deletes the user's old snapshots. The caller must hold the user's lock.
+    /// Deletes the user's old snapshots. The caller must hold the lock from `tryLock`.
     void prune(Owner user) throws InterruptedException {
         try {
             files.prune(user, false, time.instant());

@@ -11,13 +11,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.carrel.domain.user.Owner;
 
-/// Runs this node's outgoing transfers in order, at most one for each user.
+/// Runs this node's outgoing transfers of home directories in order, at most one for each user.
 ///
-/// Only `MAX_SHORT` transfers run at a time, which leaves most of the disk and network capacity to sessions. A transfer
-/// that takes longer than `shortTime` continues under a separate limit, so that large homes do not delay small ones.
+/// The limit of `MAX_SHORT` concurrent transfers leaves most disk and network capacity to sessions. After `shortTime`,
+/// a transfer counts toward `MAX_LONG` instead, so that large directories do not delay small ones.
 final class TransferQueue implements AutoCloseable {
     static final int MAX_SHORT = 2;
-    /// The maximum number of long-running transfers. It is lower than the number of transfers that a node accepts.
+    /// The maximum number of long-running outgoing transfers. It stays below the receiving node's limit on incoming
+    /// transfers.
     private static final int MAX_LONG = 4;
 
     private final Duration shortTime;

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The location of a user's home directory and the status of its current or latest move. The move fields are absent if
 /// there has been no move.
-/// @param node the home node; absent until the first session that stores files creates the home
-/// @param moveFrom the source node; absent if the user had no home before
+/// @param node the home node; absent until a session has created the home directory
+/// @param moveFrom the source node; absent if the user had no home directory before
 /// @param moveState `copying`, `done` or `failed`; more values may be added
 /// @param moveBytes the number of bytes transferred so far
 /// @param moveProblem the error message of a failed move
-/// @param silentSince the time since which the home node has been unreachable; absent if it is reachable
+/// @param silentSince when the home node became unreachable; absent if it is reachable
 /// @param replicas the replicas on other nodes, newest first
-/// @param returnedFrom a former home node that was down when the user switched to a replica, and that has since come
-///     back with different files
+/// @param returnedFrom a former home node that came back with differing files. The user had switched to a replica while
+///     that node was down
 /// @param returnedIn the folder in the home directory that contains the files from that node
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record HomeInfo(

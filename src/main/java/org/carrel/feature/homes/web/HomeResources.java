@@ -141,8 +141,10 @@ public final class HomeResources {
         return home.with(since, copies, Optional.ofNullable(all.returned().get(user)));
     }
 
-    /// Returns the time since which the node has been unreachable. If the node was removed, or became unreachable
-    /// before this node started, the time of the newest replica is used as the last known contact.
+    /// Returns when a home node became unreachable, or empty if it is reachable.
+    ///
+    /// The exact time is unknown if the home node was removed, or if it failed before this process started. The
+    /// time of the newest replica is then used instead.
     private Optional<Instant> unreachableSince(NodeName node, List<HomeReplicaInfo> copies) {
         if (!isUnreachable(node)) return Optional.empty();
         return Optional.ofNullable(views.current().others().get(node))

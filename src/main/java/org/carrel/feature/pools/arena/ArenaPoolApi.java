@@ -259,8 +259,8 @@ public final class ArenaPoolApi implements RoutedHandler {
         return Map.of("status", "OK");
     }
 
-    /// Waits until the termination request has reached the cloud provider or the machine. The "OK" response then
-    /// remains true even if this process crashes.
+    /// Waits until the termination request has reached the cloud provider or the machine. From then on, the machine
+    /// terminates even if this process crashes. Only then is it safe to answer "OK".
     private void awaitRelease(String id) throws IOException, InterruptedException, Refused {
         for (long until = System.nanoTime() + RELEASE_TIMEOUT.toNanos(); isActive(id); Thread.sleep(POLL_INTERVAL))
             if (System.nanoTime() - until > 0)
@@ -284,8 +284,8 @@ public final class ArenaPoolApi implements RoutedHandler {
         return found;
     }
 
-    /// Returns the IDs of all assigned machines. If a pool manager is still starting, the client is asked to retry,
-    /// because startup is brief. Pools on unreachable nodes are omitted.
+    /// Returns the IDs of all assigned machines. Pools on unreachable nodes are omitted.
+    /// @throws Refused if a pool's manager is still starting. Startup is brief, so the client should retry
     private List<String> assignedMachineIds() throws IOException, InterruptedException, Refused {
         Listing snapshot = pools.all();
         if (!snapshot.pools().stream().allMatch(Pool::isListed)) throw unavailable(snapshot);

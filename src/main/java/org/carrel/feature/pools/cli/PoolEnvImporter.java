@@ -23,9 +23,10 @@ import org.carrel.feature.pools.service.PoolReader;
 
 /// Converts the environment variables of the legacy RStudio pool service and its proxy to Carrel settings.
 ///
-/// That service's machines boot a stock cloud image and pull an RStudio container. The imported pool does the same with
-/// a script that is stored next to the settings file. Source: the README and both `config.js` files of
-/// openforis/rstudio-pool-service.
+/// The legacy service's machines boot a stock cloud image and pull an RStudio container. This importer generates a boot
+/// script that does the same. The script is stored next to the settings file.
+///
+/// Source: the README and both `config.js` files of openforis/rstudio-pool-service.
 public final class PoolEnvImporter {
     /// The file name of the machines' first-boot script, which is stored next to the settings file.
     public static final String BOOT_SCRIPT = "rstudio-boot.sh";
@@ -157,8 +158,8 @@ public final class PoolEnvImporter {
         else yaml.value("web", Optional.ofNullable(parts.group(2)).orElse("80"));
     }
 
-    /// Writes `min-free` only as a comment. Without the Carrel agent in the image, a machine that was launched in
-    /// advance cannot be assigned to a user.
+    /// Writes the `min-free` setting commented out. The setting launches machines in advance, and assigning such a
+    /// machine to a user requires the Carrel agent. The legacy image does not contain that agent.
     private void writeMinFree(YamlWriter yaml) {
         Optional<String> minFree = number("MIN_FREE_INSTANCES", 1000).filter(number -> !number.equals("0"));
         if (minFree.isEmpty()) return;

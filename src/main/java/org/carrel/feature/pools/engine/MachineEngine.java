@@ -16,14 +16,14 @@ import org.carrel.feature.pools.model.RentedMachine;
 /// All methods are thread-safe and idempotent, and block for at most 30 seconds. They never retry, because only the
 /// caller knows whether an operation is still needed.
 public interface MachineEngine extends AutoCloseable {
-    /// A machine in the provider's list.
+    /// A machine in the cloud provider's list.
     /// @param machine the data on which the pool's decisions are based
     /// @param rented the details to display
     /// @param agent the address of the machine's agent, or empty if the machine has no agent or no address yet
-    /// @param web the address of the machine's web server, which always comes from the provider and never from a
+    /// @param web the address of the machine's web server. The address always comes from the provider, never from a
     ///     request
-    /// @param ready when the machine became ready, as recorded by a manager
-    /// @param used when the user was last active, as recorded by a manager
+    /// @param ready when the machine became ready, as recorded by a pool manager
+    /// @param used when the user was last active, as recorded by a pool manager
     record Found(
             RentedMachine machine,
             MachineDetails rented,
@@ -32,18 +32,22 @@ public interface MachineEngine extends AutoCloseable {
             Optional<Instant> ready,
             Optional<Instant> used) {}
 
-    /// Lists all machines with this pool's tokens, including recently terminated machines. The list may be stale.
+    /// Lists all machines that were launched for this pool, including recently terminated machines. The list may be
+    /// stale.
     List<Found> list() throws IOException;
 
-    /// Lists the running machines that the legacy pool service launched and tagged with a user. They do not count
-    /// toward any pool. Each gets a synthetic token that can be used to tag or terminate the machine, but never to
-    /// launch one. The token's generation number differs from that of every slot and every other machine.
+    /// Lists the running machines that the legacy pool service assigned to users. They do not count toward the size
+    /// of any pool.
+    ///
+    /// Each machine gets a synthetic `SlotToken`, whose generation number no slot or other machine uses. Use this
+    /// token only to tag or terminate the machine, never for a launch.
     default List<Found> inherited() throws IOException {
         return List.of();
     }
 
-    /// @param bound the user for whom the machine is launched, which is part of the request that the token
-    ///     identifies
+    /// Asks the cloud provider to launch a machine.
+    /// @param bound the user for whom the machine is launched. A repeated call with the same token must pass the
+    ///     same user
     /// @param decided when the launch was decided. The request expires a few minutes later
     /// @return `Launched` or `Refused`
     PoolEvent launch(SlotToken token, Optional<UserId> bound, Instant decided);
@@ -58,7 +62,7 @@ public interface MachineEngine extends AutoCloseable {
     /// @param now the time to record as the machine's ready time, unless one is already recorded
     void tag(SlotToken token, RentedMachine.Notes notes, Instant now) throws IOException;
 
-    /// Records the time of the user's last activity on the machine, for later managers.
+    /// Records when the user was last active on the machine, so that the next pool manager also knows that time.
     void used(SlotToken token, Instant at) throws IOException;
 
     @Override

@@ -12,8 +12,8 @@ import org.carrel.feature.pools.model.OwnershipRecord;
 import org.carrel.feature.pools.service.MachineAgentProtocol;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the ownership record on the machine's disk, so that it survives agent restarts and power cycles. The file is
-/// replaced atomically.
+/// Stores on a pool machine's disk who owns that machine. The record survives agent restarts and power cycles. The file
+/// is replaced atomically.
 public final class OwnershipFile {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -22,11 +22,13 @@ import org.carrel.feature.pools.model.PoolOverride.Size;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.service.OrderKey;
 
-/// Synchronizes pool overrides with earlier versions. They use the metadata entry `pool.NAME`, with a value such as
-/// `2/10, draining instead of 1/5 since 2026-05-01T08:00:00Z signed SIGNATURE`, and keep the entry with the latest
-/// time. This node exports the record's change count as that time, in milliseconds.
+/// Synchronizes pool sizes and drain states with nodes that run earlier Carrel versions.
+///
+/// Those nodes use the metadata entry `pool.NAME`, with a value such as `2/10, draining instead of 1/5 since
+/// 2026-05-01T08:00:00Z signed SIGNATURE`. The entry with the latest timestamp wins. This node writes the override's
+/// change count as the timestamp, in epoch milliseconds.
 /// @param pools the settings of the pools that this node manages
-/// @param key the key that pool managers share; other nodes' entries are accepted only if they are signed with it
+/// @param key the key that pool managers share. Entries from other nodes must be signed with this key
 public record LegacyPoolOverrides(
         ReplicatedMap<PoolOverride> records, List<PoolRules> pools, OrderKey key, MetadataStore own)
         implements LegacyMetadata.Part {

@@ -22,8 +22,8 @@ record CircuitBreaker(int failures, Instant last) {
     private static final Duration OPEN_DELAY = Duration.ofMinutes(5);
     private static final Duration MAX_DELAY = Duration.ofMinutes(30);
 
-    /// Updates the state from the provider's list. Earlier failures still count unless a machine has become ready
-    /// since.
+    /// Recounts the failed launches from the cloud provider's list of machines. Earlier failures keep counting
+    /// until a machine becomes ready.
     CircuitBreaker after(List<RentedMachine> listed) {
         Instant lastGood = listed.stream()
                 .filter(machine -> machine.notes().ready())

@@ -5,20 +5,19 @@ import static org.carrel.domain.Require.require;
 import java.time.Duration;
 import java.time.Instant;
 
-/// The two guarantees of a cloud provider on which a pool's size limit depends.
+/// The two timing guarantees that a cloud provider must give so that a pool never exceeds its size limit.
 ///
-/// A provider returns the same machine for the same launch token, but remembers tokens and lists terminated machines
-/// only for a limited time. A manager that does not know a slot's history therefore could not find the slot's current
-/// generation. To solve this, generations restart at 1 in each round, and a round is no longer than the provider
-/// remembers tokens. A manager that starts at 1 learns of each terminated machine and reaches the same generation as
-/// all other managers.
+/// A launch token names a slot in the pool and a generation number. The provider launches at most one machine per
+/// token. A new pool manager finds a slot's current generation by counting up from 1 and skipping terminated machines.
+/// All managers thus reach the same generation.
 ///
-/// When a slot's new round starts, nothing is launched in the slot for `lag`. After that time, all earlier launches
-/// appear in every list. The rounds of different slots are staggered.
-/// @param round the length of a round in whole seconds, at most the time for which a token is remembered after its
-///     machine terminates (EC2: 24 hours, see "Ensuring idempotency")
-/// @param lag the time after which a request has either taken effect and is visible in every list, or will never take
-///     effect, regardless of clock skew (EC2: a signature is valid for 5 minutes)
+/// This works only while the provider remembers the earlier tokens. Time is therefore divided into rounds, and
+/// generations restart at 1 in each round. At the beginning of a round, a slot launches nothing for `lag`, until all
+/// its earlier launches are listed. The rounds of different slots are staggered.
+/// @param round the length of a round in whole seconds. The provider must remember a terminated machine's token at
+///     least this long (EC2: 24 hours, see "Ensuring idempotency")
+/// @param lag the maximum time until a request's effect appears in every list of machines. A request without effect by
+///     then will never take effect, even with clock skew (EC2: a signature is valid for 5 minutes)
 public record EngineGuarantees(Duration round, Duration lag) {
     public static final EngineGuarantees EC2 = new EngineGuarantees(Duration.ofHours(12), Duration.ofMinutes(10));
     public static final Duration MIN_LAG = Duration.ofSeconds(10);
@@ -44,7 +43,8 @@ public record EngineGuarantees(Duration round, Duration lag) {
         return Math.floorDiv(now.getEpochSecond() - roundOffset(slot), round.toSeconds());
     }
 
-    /// Returns whether all launches from the slot's earlier rounds were visible at the given time.
+    /// Returns whether at least `lag` of the slot's current round has passed at the given time. By then, the cloud
+    /// provider lists all machines from the slot's earlier rounds.
     boolean isSettled(int slot, Instant at) {
         return Math.floorMod(at.getEpochSecond() - roundOffset(slot), round.toSeconds()) >= lag.toSeconds();
     }

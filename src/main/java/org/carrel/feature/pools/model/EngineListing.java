@@ -12,8 +12,8 @@ import org.carrel.feature.pools.model.SlotState.Stopped;
 import org.carrel.feature.pools.model.SlotState.Taken;
 import org.carrel.feature.pools.model.SlotState.Terminating;
 
-/// Reconciles a slot's state with the cloud provider's list of machines. The list may be stale, so only a termination
-/// is accepted immediately.
+/// Reconciles the state of a pool slot with the cloud provider's list of machines. The list may be stale. Only a listed
+/// termination is trusted immediately, because a termination is final.
 /// @param requestedAt when the list was requested
 record EngineListing(EngineGuarantees engine, Instant requestedAt, Instant now) {
     /// @param rentedMachines all listed machines of this slot
@@ -60,15 +60,16 @@ record EngineListing(EngineGuarantees engine, Instant requestedAt, Instant now) 
         return slot.in(next).with(rentedMachine.notes());
     }
 
-    /// Returns whether the machine was stopped after its last response and after its last start.
+    /// Returns whether the provider's "stopped" status is up to date. The status is outdated if the machine has
+    /// responded or been started since the stop.
     private static boolean isStopCurrent(Slot slot, RentedMachine rentedMachine) {
         Instant off = rentedMachine.until().orElse(Instant.MAX);
         boolean isBefore = slot.state() instanceof Booting booting && !off.isAfter(booting.since());
         return !isBefore && slot.contact().lastResponse().filter(off::isBefore).isEmpty();
     }
 
-    /// Adopts a machine that was launched by another manager, or by this manager before a restart. Only the
-    /// machine's agent can report its actual state.
+    /// Takes over a listed machine that this process did not launch. Another pool manager launched it, or this node
+    /// did before Carrel restarted. The machine's actual state is unknown until its agent responds.
     private Slot adopt(Slot slot, RentedMachine rentedMachine) {
         SlotToken token = rentedMachine.token();
         Generation generation = token.generation();
@@ -88,8 +89,8 @@ record EngineListing(EngineGuarantees engine, Instant requestedAt, Instant now) 
         return new Terminating(taken.token(), "the machine was terminated outside Carrel", now);
     }
 
-    /// Handles a slot whose machine is not listed. An existing machine appears in every list that is requested more
-    /// than `lag` after its launch.
+    /// Handles a slot whose machine is missing from the cloud provider's list. A new machine can take up to
+    /// `EngineGuarantees.lag` to appear. The machine counts as gone only after it has been missing for that long.
     private Slot applyUnlisted(Slot slot) {
         if (!(slot.state() instanceof Taken taken)) return slot;
         if (taken instanceof Launching) {

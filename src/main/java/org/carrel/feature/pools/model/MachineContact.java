@@ -31,8 +31,10 @@ record MachineContact(
         return new MachineContact(firstSeen, Optional.empty(), Optional.of(now), 0, Optional.empty());
     }
 
-    /// Records an unanswered command. If the failure is detected very late, this manager was probably suspended.
-    /// The count then restarts, because the agent may have responded to other managers in the meantime.
+    /// Records that the machine's agent did not answer a command.
+    ///
+    /// If the timeout is noticed very late, this process was probably suspended. The agent may have answered other
+    /// pool managers in the meantime, so the failure count restarts at 1.
     MachineContact unanswered(Instant now) {
         boolean wasSuspended = sentAt.filter(
                         at -> at.plus(RESPONSE_TIMEOUT.multipliedBy(2)).isBefore(now))

@@ -58,9 +58,10 @@ public record MachineTemplate(
                 agent, inherits, endpoint);
     }
 
-    /// Returns the user data for a machine's first boot. The result depends only on the token and the user, because
-    /// the provider rejects a repeated token with different parameters. It contains no secrets, because any program
-    /// on the machine can read it.
+    /// Returns the user data script for a machine's first boot.
+    ///
+    /// The same token and user always give the same script, because the cloud provider rejects a repeated launch
+    /// with different parameters. The script contains no secrets, because any program on the machine can read it.
     public String userData(SlotToken token, Optional<UserId> bound) {
         String script = userData.replace("{pool}", pool)
                 .replace("{slot}", Integer.toString(token.slot()))

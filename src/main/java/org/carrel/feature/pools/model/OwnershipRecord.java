@@ -5,20 +5,20 @@ import java.util.Optional;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.user.UserId;
 
-/// The authoritative record of who owns a pool machine, which the machine's agent stores on its disk. Provider tags
-/// cannot serve this purpose, because two managers could each write their user's name and read it back.
+/// The authoritative record of who owns a pool machine. The machine's agent stores the record on disk. Cloud provider
+/// tags would not be safe: two pool managers could each write a different user, and each read back its own value.
 ///
-/// Any number of managers may send commands concurrently. A command is refused if the agent has already seen a later
-/// epoch.
-/// @param epoch the latest manager epoch that the agent has seen
+/// Several pool managers may send commands concurrently. Each command carries its manager's epoch, which is higher for
+/// a newer manager. The agent refuses commands from earlier epochs.
+/// @param epoch the highest epoch that the agent has seen
 public record OwnershipRecord(long epoch, Ownership whose) {
-    /// A machine that takes longer than this to become ready after booting retires itself. A manager can therefore
-    /// abandon such a machine without the risk that another manager has just assigned it to a user.
+    /// If a machine is not ready this long after booting, it retires itself and can never be assigned to a user. A
+    /// pool manager can therefore safely abandon it, even while other managers are active.
     public static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
 
     public static final OwnershipRecord FRESH = new OwnershipRecord(0, new Ownership.Preparing());
 
-    /// @param response the response, or empty if the command came from an earlier epoch
+    /// @param response the machine's ownership, or empty if a newer pool manager has replaced the sender
     public record Step(OwnershipRecord next, Optional<Ownership> response) {}
 
     /// Returns the record after the machine has been restarted.

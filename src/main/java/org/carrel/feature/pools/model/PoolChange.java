@@ -114,7 +114,8 @@ final class PoolChange {
         bySlot.forEach((slot, machines) -> slots.onListed(slot, machines, when));
     }
 
-    /// Uses the ledger to mark this round's tokens as spent if the provider no longer lists their machines.
+    /// Marks the launch tokens of forgotten machines as used. These machines appear in the usage ledger, but the
+    /// cloud provider no longer lists them. Only tokens of the current round matter; see `EngineGuarantees`.
     private void restoreSpentTokens(List<RentedMachine> rentedMachines, Instant when) {
         EngineGuarantees engine = rules.engine();
         for (SlotToken token : spending.unlistedTokens(rentedMachines, when.minus(engine.lag())))
@@ -177,8 +178,9 @@ final class PoolChange {
         return wanted;
     }
 
-    /// Gives each waiting user their existing machine, or otherwise a free machine, in order of arrival.
-    /// @param outdated the machines that are assigned only if no other machine is free
+    /// Serves the waiting users in order of arrival. A user who already has a machine gets that machine. Any other
+    /// user gets a free machine.
+    /// @param outdated the machines with outdated settings, which are assigned last
     private void serve(Set<SlotToken> outdated) {
         queue.waiters().forEach(this::deliverAssignedMachine);
         // A machine whose agent has not responded yet may already belong to a waiting user.

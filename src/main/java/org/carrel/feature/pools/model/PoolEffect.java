@@ -21,7 +21,8 @@ public sealed interface PoolEffect {
     /// Starts a stopped machine. Only a failure is reported, as `Refused`.
     record Start(SlotToken token) implements PoolEffect {}
 
-    /// Terminates a machine. No result is reported, because the next list of machines shows it.
+    /// Terminates a machine. No result is reported. The termination appears in the cloud provider's next list of
+    /// machines.
     record Terminate(SlotToken token, String why) implements PoolEffect {}
 
     /// Writes tags on a machine. No result is reported.
@@ -34,9 +35,9 @@ public sealed interface PoolEffect {
     /// @param waited the time since the user's first request to this manager
     record GrantAccess(UserId user, SlotToken token, Duration waited) implements PoolEffect {}
 
-    /// Records in the ledger that a user without a machine has stopped waiting.
-    /// @param since the time of the user's first request to this manager
-    /// @param until when the user got a machine, or otherwise the time of their last request
+    /// Records in the usage ledger how long a user waited for a machine.
+    /// @param since the time of the user's first request to this pool manager
+    /// @param until when the user got a machine. If the user gave up, the time of the last request
     /// @param given whether the user got a machine
     record RecordWait(UserId user, Instant since, Instant until, boolean given) implements PoolEffect {}
 

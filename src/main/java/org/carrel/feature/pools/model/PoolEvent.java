@@ -8,7 +8,7 @@ import org.carrel.domain.user.UserId;
 
 /// An input to a pool manager's state machine. Events may be late, duplicated or out of order.
 public sealed interface PoolEvent {
-    /// The cloud provider's list of all machines with this pool's tokens, which is fetched every few seconds.
+    /// The cloud provider's list of this pool's machines. The list is fetched every few seconds.
     /// @param requestedAt when the list was requested
     record Listed(List<RentedMachine> machines, Instant requestedAt) implements PoolEvent {
         public Listed {
@@ -28,7 +28,8 @@ public sealed interface PoolEvent {
         CAPACITY,
         /// The provider did not respond, so the outcome is unknown.
         UNANSWERED,
-        /// The token was already used for another user or with other settings. A machine may exist.
+        /// The launch token was already used for another user or with other settings. That earlier launch may
+        /// have created a machine.
         OTHERWISE,
         /// The launch can never succeed with these settings, for example because the image or a permission is
         /// missing.
@@ -45,7 +46,8 @@ public sealed interface PoolEvent {
     /// A machine's agent rejected a command, because the agent trusts another key or its clock is wrong.
     record OrderRejected(SlotToken token) implements PoolEvent {}
 
-    /// A machine's agent follows a manager with a later epoch.
+    /// A machine's agent refused a command, because the agent now obeys a newer pool manager.
+    /// @param epoch the epoch of the newer manager
     record Outranked(long epoch) implements PoolEvent {}
 
     /// A user requests a machine or is still waiting. A waiting user repeats the request at least every 30 seconds.
@@ -57,12 +59,12 @@ public sealed interface PoolEvent {
     /// The user has released the machine.
     record Released(UserId user) implements PoolEvent {}
 
-    /// An administrator retires the machine in this slot. An assigned machine is affected only if `force` is set,
-    /// because it is never reassigned and is terminated anyway once it is idle.
-    /// @param force whether to retire the machine even if it is in use
+    /// An administrator retires the machine in this slot.
+    /// @param force whether to retire the machine even if it is assigned to a user. If false, an assigned machine
+    ///     is left alone. It will never get another user, and is terminated anyway once it is idle
     record Retire(int slot, boolean force) implements PoolEvent {}
 
-    /// An administrator changed the rules.
+    /// An administrator changed the pool's configuration.
     record RulesChanged(PoolRules rules) implements PoolEvent {}
 
     /// A timer tick, which occurs every few seconds.

@@ -7,17 +7,19 @@ import org.carrel.domain.replication.Right;
 
 /// The changes that administrators have made to a running pool, as a record in the replicated store. In every method,
 /// `by` is the writer ID of the local store.
-/// @param size the size limits, which are merged as one value because they must be consistent with each other
-/// @param serving whether the pool serves users. Draining revokes this right, and therefore overrides a concurrent
-///     resumption
+/// @param size the `min-free` and `max` values. They are merged together, because they must be consistent with each
+///     other
+/// @param serving in force unless the pool is draining. If one node drains the pool while another undrains it, the pool
+///     stays drained
 public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCounts changes) {
     public static final PoolOverride NONE =
             new PoolOverride(Latest.initial(Optional.empty()), Right.GIVEN, ChangeCounts.NONE);
-    /// The only key under which `changes` counts changes to a pool.
+    /// All administrator changes to a pool are counted under this one key in `ChangeCounts`.
     public static final String CHOICE = "choice";
 
-    /// @param insteadOf the configured `min-free/max` values when the override was made. If the settings change
-    ///     these values, the override no longer applies
+    /// A pool size that an administrator set at run time.
+    /// @param insteadOf the `min-free/max` values in the settings file at that time, such as `1/5`. If those values
+    ///     change, the settings file applies again
     public record Size(int minFree, int max, String insteadOf) {
         public static Size of(PoolRules settings) {
             return new Size(settings.minFree(), settings.max(), settings.minFree() + "/" + settings.max());
@@ -28,8 +30,8 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
         return !serving.inForce();
     }
 
-    /// Returns the overridden size. Returns the configured size instead if the settings have changed since or
-    /// conflict with the override.
+    /// Returns the pool's effective size, which is normally the administrator's override. The size in the settings
+    /// applies instead if it was edited after the override, or if the override conflicts with other settings.
     public Size sizeFor(PoolRules settings) {
         Size ofSettings = Size.of(settings);
         return size.value()

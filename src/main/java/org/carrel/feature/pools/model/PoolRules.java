@@ -27,11 +27,13 @@ public record PoolRules(
         Cost cost,
         IdlePolicy idle,
         EngineGuarantees engine) {
-    /// Specifies how a machine is assigned to a user. Provider tags cannot safely be used for this purpose.
+    /// Specifies how a machine is assigned to a user. Neither option relies on the cloud provider's tags, which are
+    /// not safe for this purpose.
     public enum Binding {
         /// The agent on the machine assigns it to a user.
         BY_CLAIM,
-        /// The machine is launched for one user. It has no agent and therefore cannot be kept warm.
+        /// The machine is launched for one user. It cannot be launched in advance, because it has no Carrel
+        /// agent to assign it later.
         AT_LAUNCH
     }
 

@@ -16,15 +16,15 @@ import org.carrel.feature.usage.api.MachineRun;
 /// The state machine of a pool manager. It decides how many machines are kept warm, which user gets which machine, and
 /// which machines are removed.
 ///
-/// The state is immutable. An event and the current time produce the next state and the effects to perform. The state
-/// is not persisted, because a new manager rebuilds it from the provider's list and the machines' agents. These
-/// guarantees hold even if several managers run concurrently without knowing of each other:
+/// The state is immutable. An event and the current time produce the next state and the effects to perform. Nothing is
+/// persisted. A new manager rebuilds the state from the cloud provider's list and from the machines' agents.
 ///
-/// - There are never more machines than slots. All managers use the same token for a slot's next machine, and launch
-///   its successor only after the provider reports its termination (`SlotToken`, `EngineGuarantees`).
-/// - No machine is assigned to two users. Either the agent assigns the machine once (`OwnershipRecord`), or the machine
-///   is launched for one user with a token that the provider rejects for other users.
-/// - No machine is taken from an active user, because the agent releases the machine only when it is idle.
+/// These guarantees hold even if several managers run without knowing of each other:
+/// * Each slot has at most one machine. All managers use the same launch token for a slot. They switch to the next
+///   token only after the provider reports that the machine has terminated (`SlotToken`, `EngineGuarantees`).
+/// * No machine gets two users. If the machine has an agent, the agent assigns it only once (`OwnershipRecord`).
+///   Otherwise the launch names one user, and the provider rejects the same token for other users.
+/// * No active user loses a machine. The agent releases only an idle machine.
 public final class PoolState {
     public record Step(PoolState next, List<PoolEffect> effects) {
         public Step {
@@ -74,10 +74,11 @@ public final class PoolState {
         this.outranked = outranked;
     }
 
-    /// Returns the state of a newly started manager.
-    /// @param epoch a number that should increase with each new manager. If two managers are running, agents follow
-    ///     the one with the later epoch. Equal epochs are harmless
-    /// @param runsThisMonth the runs that ended this month, from the ledger. They also show which tokens are spent
+    /// Returns the state of a newly started pool manager.
+    /// @param epoch a number that should increase with each new manager. If two managers are running, the machines
+    ///     obey the one with the higher epoch. Equal epochs are harmless
+    /// @param runsThisMonth the machine runs that ended this month, from the usage ledger. They also show which
+    ///     launch tokens have been used
     public static PoolState initial(PoolRules rules, long epoch, Collection<MachineRun> runsThisMonth) {
         Memory memory = new Memory(
                 List.of(),
@@ -111,8 +112,8 @@ public final class PoolState {
         return epoch;
     }
 
-    /// Returns the epoch of a later manager that the agents follow, if any. This manager then takes no further
-    /// action. To manage the pool again, it must restart with a later epoch.
+    /// If the machines now obey a newer pool manager, returns that manager's epoch. This state then ignores all
+    /// events. To continue, the caller must create a new state with at least that epoch.
     public Optional<Long> outranked() {
         return outranked;
     }

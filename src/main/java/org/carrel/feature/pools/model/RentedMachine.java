@@ -22,10 +22,10 @@ public record RentedMachine(
         ENDED
     }
 
-    /// The tags that managers write on a machine, for administrators and for other managers. The last writer wins
-    /// and reads may be stale, so tags never decide who gets a machine.
-    /// @param ready whether the machine has been ready or was deliberately removed before that. If so, its
-    ///     termination does not count as a failure of the image
+    /// The tags that pool managers write on a machine to inform administrators and other managers. Tags can be
+    /// overwritten or stale, so they never decide who gets a machine.
+    /// @param ready true if the machine has ever been ready, or if it was deliberately removed while booting. The
+    ///     termination of any other machine suggests a broken image
     /// @param holder the user to whom the machine is assigned
     public record Notes(boolean ready, Optional<UserId> holder) {
         public static final Notes NONE = new Notes(false, Optional.empty());

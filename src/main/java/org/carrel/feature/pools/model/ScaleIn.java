@@ -16,11 +16,15 @@ import org.carrel.feature.pools.model.SlotState.Offered;
 import org.carrel.feature.pools.model.SlotState.Ready;
 import org.carrel.feature.pools.model.SlotState.Stopped;
 
-/// Removes free machines after the pool has had a surplus for a while. No machine is removed while users are expected
-/// or during a surge. Only machines above a minimum age are removed, and at most a tenth of the pool at once.
+/// Removes free machines after the pool has had too many for a while. These limits apply:
+/// * No machine is removed while users are expected or during a surge of arrivals.
+/// * Only machines above a minimum age are removed.
+/// * At most a tenth of the pool is removed at once.
 ///
-/// Machines with outdated settings are removed one at a time, each after its replacement is ready. Every removal needs
-/// the agent's consent, so a machine that another manager has assigned is kept.
+/// Machines with outdated settings are removed one at a time, each after its replacement is ready.
+///
+/// A machine's agent must agree to its removal. The agent refuses if another pool manager has just assigned the machine
+/// to a user.
 final class ScaleIn {
     private ScaleIn() {}
 
@@ -56,7 +60,8 @@ final class ScaleIn {
         return Optional.of(since);
     }
 
-    /// Immediately drains the free machines in slots above the maximum, after the pool was made smaller.
+    /// After the pool was made smaller, immediately retires the free machines whose slot number exceeds the new
+    /// maximum.
     private static void drainExcessSlots(PoolRules rules, SlotTransitions slots) {
         for (Slot slot : List.copyOf(slots.all()))
             if (slot.number() > rules.max() && slot.state() instanceof Ready ready)
@@ -80,10 +85,13 @@ final class ScaleIn {
                 .toList();
     }
 
-    /// Starts one unneeded stopped machine, so that it can be removed like any free machine. A stopped machine
-    /// cannot be terminated directly, because its agent is unreachable and another manager may be starting it for a
-    /// user. If the provider refuses, the next attempt is delayed. Assigned machines are kept, because their users
-    /// may have stopped them.
+    /// Starts one surplus stopped machine, so that it can then be removed like any free machine. If the cloud
+    /// provider refuses, the next attempt is delayed.
+    ///
+    /// Terminating a stopped machine would be unsafe, because another pool manager may be starting it for a user.
+    /// Only the machine's running agent can rule that out.
+    ///
+    /// Assigned machines are skipped, because their users may have stopped them.
     private static void startSurplusStopped(
             PoolRules rules, SlotTransitions slots, Set<SlotToken> outdated, Instant now) {
         if (slots.all().stream().anyMatch(slot -> slot.state() instanceof Booting booting && booting.isOurs())) return;

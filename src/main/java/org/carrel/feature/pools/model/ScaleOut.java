@@ -21,8 +21,8 @@ final class ScaleOut {
     private final CircuitBreaker circuitBreaker;
     private final LaunchBackoff launchBackoff;
     private final LongSupplier spent;
-    /// When the latest list of machines was requested. A slot is used only if this list includes all launches from
-    /// the slot's previous round.
+    /// When the cloud provider's latest list of machines was requested. A slot gets a new machine only if that list
+    /// is recent enough to show the slot's earlier launches; see `EngineGuarantees`.
     private final Instant listedAt;
     private final Instant now;
     private final List<Instant> launches;
@@ -73,8 +73,10 @@ final class ScaleOut {
         return slotsInState(Stopped.class).findFirst();
     }
 
-    /// Selects an empty slot. A slot whose last launch was refused for the same user is preferred. A slot that was
-    /// refused for another user is the last choice.
+    /// Selects an empty slot for a launch, in this order of preference:
+    /// * a slot whose last launch was refused for the same user
+    /// * a slot without a refused launch
+    /// * a slot whose last launch was refused for another user
     private Optional<Slot> empty(Optional<UserId> bound) {
         return slotsInState(Empty.class)
                 .filter(slot -> isGenerationStable(slot.number()))
@@ -86,7 +88,8 @@ final class ScaleOut {
         return slots.all().stream().filter(slot -> slot.number() <= rules.max() && state.isInstance(slot.state()));
     }
 
-    /// Returns false near the start of a slot's new round, when other managers may compute a different generation.
+    /// Returns whether all pool managers would compute the same generation number for the slot's next machine. They
+    /// can disagree around the time when the slot's numbering restarts; see `EngineGuarantees`.
     private boolean isGenerationStable(int slot) {
         EngineGuarantees engine = rules.engine();
         return engine.isSettled(slot, listedAt) && engine.roundOf(slot, listedAt) == engine.roundOf(slot, now);
@@ -102,8 +105,8 @@ final class ScaleOut {
                 .or(this::checkSpendingLimit);
     }
 
-    /// Checks the monthly spending limit. One more hour for every running machine is budgeted before a new machine
-    /// is allowed.
+    /// Returns a message if the monthly spending limit forbids another launch. The remaining budget must cover one
+    /// hour for the new machine and for every running machine.
     private Optional<String> checkSpendingLimit() {
         if (rules.cost().ceiling().isEmpty()) return Optional.empty();
         long ceiling = rules.cost().ceiling().get();

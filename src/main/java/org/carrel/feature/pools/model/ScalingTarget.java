@@ -9,8 +9,9 @@ import java.util.stream.Collectors;
 import org.carrel.domain.DurationFormat;
 import org.carrel.domain.app.ExpectedUsers;
 
-/// The target number of free machines, which is the highest number that the settings, the calendar or a surge require.
-/// @param blocksScaleIn whether scale-in is suspended, because users are expected or a surge is in progress
+/// The target number of free machines. The `min-free` setting, the calendar and a surge of arrivals each demand a
+/// number, and the highest applies.
+/// @param blocksScaleIn whether surplus machines must be kept, because users are expected or a surge is in progress
 record ScalingTarget(int warm, String reason, boolean blocksScaleIn) {
     /// A burst of unexpected users, after which extra machines are kept warm for a while. Knative's panic mode
     /// works the same way.
@@ -50,8 +51,8 @@ record ScalingTarget(int warm, String reason, boolean blocksScaleIn) {
                 : new ScalingTarget(scalingTarget.warm, scalingTarget.reason, blocksScaleIn);
     }
 
-    /// Returns the number of users in the calendar who have not arrived yet. Arrivals are counted from the
-    /// machines' own reports, so the count survives a restart.
+    /// Returns how many of the users in the calendar have not arrived yet. Each machine reports when it was
+    /// assigned, so the count stays correct when Carrel restarts.
     static int stillExpected(PoolRules rules, Collection<Slot> slots, Instant now) {
         List<ExpectedUsers> open = open(rules, now);
         if (open.isEmpty()) return 0;

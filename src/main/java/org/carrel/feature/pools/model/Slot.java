@@ -10,11 +10,12 @@ import org.carrel.feature.usage.api.MachineObservation;
 import org.carrel.feature.usage.api.MachineObservation.Running;
 import org.carrel.feature.usage.api.UsageCategory;
 
-/// A numbered position in a pool, with one manager's knowledge of its machine.
-/// @param spent the latest generation that has terminated. Only information from the cloud provider advances this value
-/// @param notes the machine's tags in the latest list
+/// A numbered position in a pool, and what this pool manager knows about the machine in it.
+/// @param spent the generation of the slot's latest terminated machine. Only information from the cloud provider
+///     advances this value
+/// @param notes the machine's tags in the provider's latest list
 /// @param noted when this manager last wrote the tags
-/// @param missingSince the time since which the machine has been absent from every list
+/// @param missingSince when the machine disappeared from the provider's lists
 /// @param refusedFor the user for whom the last launch was refused. The provider may remember that request and reject
 ///     the same token for another user (EC2: `IdempotentParameterMismatch`)
 public record Slot(
@@ -63,7 +64,7 @@ public record Slot(
                 number, spent, state, contact, notes, noted, Optional.of(missingSince.orElse(since)), refusedFor);
     }
 
-    /// Records that this generation and all earlier generations have terminated.
+    /// Records that the slot's machines up to and including this generation have terminated.
     Slot spent(Generation generation) {
         Generation latest =
                 spent.filter(known -> known.compareTo(generation) > 0).orElse(generation);

@@ -53,10 +53,10 @@ public sealed interface SlotState {
         }
     }
 
-    /// The machine exists, but its agent has not reported that it is ready.
+    /// The machine exists, but its agent has not reported it as ready.
     /// @param bound the user for whom the machine was launched, if known
-    /// @param isOurs false if this manager cannot expect to use the machine, because it was launched with other
-    ///     parameters or its agent follows other managers
+    /// @param isOurs false if this pool manager cannot expect to use the machine. Either the machine was launched
+    ///     with other parameters, or its agent rejects this manager's commands
     record Booting(SlotToken token, Optional<UserId> bound, Instant since, boolean isOurs) implements Taken {
         Booting ours(boolean isOurs) {
             return new Booting(token, bound, since, isOurs);
@@ -80,7 +80,8 @@ public sealed interface SlotState {
         }
     }
 
-    /// The machine was claimed for a user, and its agent has not responded yet.
+    /// The pool manager has asked the machine's agent to assign the machine to a user. The agent has not responded
+    /// yet.
     /// @param since when the machine became ready
     record Offered(SlotToken token, UserId to, Instant since) implements Taken {
         @Override
@@ -102,12 +103,12 @@ public sealed interface SlotState {
         }
     }
 
-    /// The agent has been asked to retire the machine, and may refuse.
-    /// @param user the expected user, or empty if the machine is expected to be free. The machine is kept if it
-    ///     belongs to any other user
+    /// The pool manager has asked the machine's agent to retire the machine. The agent may refuse.
+    /// @param user the expected user, or empty if the machine should be free. If the machine has any other user, it
+    ///     is kept
     /// @param unused the minimum idle time; see `MachineOrder.Retire`
-    /// @param rests whether the machine should shut down instead of being terminated
-    /// @param since when draining started or, for a machine that never became ready, when the machine was started
+    /// @param rests whether the machine should power off instead of being terminated
+    /// @param since when the agent was asked. For a machine that never became ready, when it began to boot
     record Draining(SlotToken token, Optional<UserId> user, String why, Duration unused, boolean rests, Instant since)
             implements Taken {
         @Override

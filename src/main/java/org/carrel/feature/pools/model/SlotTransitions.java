@@ -141,8 +141,8 @@ final class SlotTransitions {
         return since.plus(OwnershipRecord.READY_TIMEOUT).plus(MARGIN).isBefore(now);
     }
 
-    /// Returns the user to whom the machine is known to have been assigned. A machine is never reassigned, because
-    /// its user could make the agent report anything.
+    /// Returns the user who is known to have been given this machine. That user controls the machine and could make
+    /// its agent report anything, including "free". Such a machine is therefore never reassigned.
     private static Optional<UserId> holder(Slot slot, Taken taken) {
         return switch (taken) {
             case Assigned assigned -> Optional.of(assigned.user());
@@ -228,8 +228,9 @@ final class SlotTransitions {
             }
     }
 
-    /// Handles a command that the agent rejected. The agent is alive, and another manager may have assigned the
-    /// machine to a user. The machine is therefore kept unless its removal is forced.
+    /// Handles a command that a machine's agent rejected. The rejection shows that the machine is running, and
+    /// another pool manager may have assigned it to a user. The machine is therefore kept unless its removal is
+    /// forced.
     void onOrderRejected(SlotToken token) {
         Slot slot = slotOf(token);
         if (!slot.hasToken(token) || !(slot.state() instanceof Taken taken)) return;

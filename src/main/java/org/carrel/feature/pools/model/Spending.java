@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.usage.api.MachineRun;
 
-/// Computes a pool's cost for the current month from its completed runs and the provider's latest list of machines.
-/// @param ended the completed runs, whose number is bounded by what a pool can launch in a month
+/// Computes a pool's cost for the current month. A run is a period during which one machine was on. The cost covers the
+/// completed runs and the machines that are still running.
+/// @param ended the completed runs. The map cannot grow beyond one month of launches
 record Spending(Map<Spending.Key, MachineRun> ended) {
     record Key(SlotToken token, Instant from) {}
 
@@ -41,8 +42,8 @@ record Spending(Map<Spending.Key, MachineRun> ended) {
         return new Spending(all);
     }
 
-    /// Returns the tokens of machines that ended before the given time and that the provider no longer lists. A
-    /// stopped machine also has completed runs, but is always listed.
+    /// Returns the tokens of machines that ended before `time` and are missing from the cloud provider's list.
+    /// These machines must have terminated, because the provider always lists a stopped machine.
     List<SlotToken> unlistedTokens(List<RentedMachine> listed, Instant time) {
         Set<SlotToken> listedTokens = listed.stream().map(RentedMachine::token).collect(Collectors.toSet());
         return ended.values().stream()

@@ -24,9 +24,10 @@ import org.carrel.feature.pools.service.Pools.Place;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tracks the machines that the legacy pool service launched. Each stays assigned to its user until it is released or
-/// idle. These machines are not replaced and do not count toward the pool's size. The user is recorded in the machine's
-/// tags, which nothing else writes.
+/// Tracks the machines that the legacy pool service launched. A user keeps such a machine until the user releases it or
+/// it becomes idle. These machines are not replaced and do not count toward the pool's size.
+///
+/// The machine's tags name its user. No other code writes those tags.
 final class AdoptedMachines {
     private static final Logger log = LoggerFactory.getLogger(AdoptedMachines.class);
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
@@ -86,8 +87,8 @@ final class AdoptedMachines {
         return known.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// Describes the machine as a slot. The slot number is permanent and the same for every pool manager, so that
-    /// retiring it never terminates a different machine.
+    /// Presents a legacy machine as a pool slot. The slot number never changes and is the same on every pool
+    /// manager. A request to retire that slot therefore always reaches this machine.
     private Place place(Found machine, UserId user, ActivitySignals use) {
         Instant now = time.instant();
         int number = machine.machine().token().generation().number();
@@ -98,7 +99,7 @@ final class AdoptedMachines {
 
     private void terminate(SlotToken token, String reason) throws IOException {
         log.info(
-                "terminated a machine that was launched by the previous pool service token={} why=\"{}\"",
+                "terminated a machine that was launched by the previous pool service token={} reason=\"{}\"",
                 token,
                 reason);
         engine.terminate(token);

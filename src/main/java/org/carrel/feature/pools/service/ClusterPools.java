@@ -24,9 +24,10 @@ import org.carrel.domain.user.UserId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Routes pool operations to the nodes that manage each pool. A node announces its pools in its metadata, as
-/// `manages.<pool>`. If a pool has several managers, any of them would work, but all nodes use the first that responds
-/// so that there is a single queue.
+/// Routes each pool operation to a node that manages the pool. Such a node has the metadata entry `manages.<pool>`.
+///
+/// If a pool has several managers, any of them could serve a request. All nodes still try them in the same order, so
+/// that waiting users share one queue.
 public final class ClusterPools implements Pools {
     private static final Logger log = LoggerFactory.getLogger(ClusterPools.class);
     private static final String METADATA_PREFIX = "manages.";
@@ -50,7 +51,7 @@ public final class ClusterPools implements Pools {
         this.nodes = nodes;
     }
 
-    /// Publishes the pools that this node manages, and removes those that it no longer manages.
+    /// Updates this node's metadata to list exactly the pools that the node manages.
     public static void announce(List<PoolSettings> managed, MetadataStore own) throws IOException {
         Map<String, String> now = managed.stream()
                 .map(PoolSettings::name)
@@ -68,7 +69,7 @@ public final class ClusterPools implements Pools {
         if (!now.isEmpty() || !obsolete.isEmpty()) own.change(new Metadata.Change(now, obsolete));
     }
 
-    /// Returns the pool managers, with reachable nodes first and then by name.
+    /// Returns the nodes that manage pools. Reachable nodes come first, and each group is sorted by name.
     private List<Manager> managers() {
         List<Manager> managers = new ArrayList<>();
         for (NodeFacts facts : views.current().nodes()) managers.add(manager(facts, false));

@@ -4,11 +4,11 @@ import org.carrel.feature.pools.engine.MachineEngine.Found;
 import org.carrel.feature.pools.model.MachineOrder;
 import org.carrel.feature.pools.model.PoolEvent;
 
-/// Executes a pool manager's commands for a machine, either through the agent on that machine or by observing it from
-/// this node.
+/// Executes a pool manager's commands for a machine. If the machine runs the Carrel agent, the commands go to that
+/// agent. Otherwise this node answers them from what it can observe.
 interface MachineAgent {
     /// Sends a command, and blocks for at most a few seconds.
     /// @param epoch the epoch of the pool manager that sends the command
-    /// @return `Answered`, `Silent`, `Unheeded` or `Outranked`
+    /// @return `Answered`, `TimedOut`, `OrderRejected` or `Outranked`
     PoolEvent send(Found machine, long epoch, MachineOrder machineOrder);
 }

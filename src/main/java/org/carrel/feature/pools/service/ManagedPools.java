@@ -38,12 +38,12 @@ import org.slf4j.LoggerFactory;
 public final class ManagedPools implements Pools, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ManagedPools.class);
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(5);
-    /// The timeout for requests. Claiming a machine is quick, but finding a user's machine again after a restart
-    /// takes several seconds.
+    /// The timeout for pool requests. Assigning a free machine is quick. After Carrel restarts, however, finding a
+    /// user's existing machine takes several seconds.
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /// @param rules the rules from the settings
-    /// @param purpose the purpose, as in `Pool`
+    /// @param purpose the name by which the legacy pool service's clients request the pool
     /// @param type the cloud provider's instance type
     /// @param engine the cloud provider's client, which is closed together with the pools
     public record PoolDefinition(PoolRules rules, String purpose, String type, MachineEngine engine) {}
@@ -86,8 +86,9 @@ public final class ManagedPools implements Pools, AutoCloseable {
         }
     }
 
-    /// Reads this month's machine runs before any pool starts. No machine may be launched if the month's cost is
-    /// unknown, so a failure closes all engines.
+    /// Reads from the usage ledger how long each pool's machines have run this month. No machine may be launched
+    /// while the month's cost is unknown. If reading fails, this method therefore closes all cloud provider
+    /// clients.
     private static Map<String, List<MachineRun>> readMonthlyRuns(
             List<PoolDefinition> definitions, MachineRuns runs, InstantSource time)
             throws IOException, InterruptedException {
@@ -290,7 +291,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
         applyNow(settings);
     }
 
-    /// Waits for the new rules to take effect, so that the response shows the new numbers.
+    /// Applies an administrator's change to the pool and waits until it takes effect. The API response then shows
+    /// the new values.
     private void applyNow(PoolRules settings) throws IOException, InterruptedException {
         PoolRules rules = overrideOf(settings).applyTo(settings);
         try {

@@ -5,8 +5,8 @@ import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.crypto.params.Ed25519PublicKeyParameters;
 import org.bouncycastle.crypto.signers.Ed25519Signer;
 
-/// The key pair with which pool managers sign their commands to the agents on pool machines. Machines receive only the
-/// public key, so their images and user data contain no secrets.
+/// The key pair that signs pool managers' commands to pool machines. A machine needs only the public key, so its image
+/// and user data contain no secrets.
 public final class OrderKey {
     public static final int SEED_BYTES = 32;
 

@@ -11,7 +11,8 @@ import org.carrel.cluster.trust.Peer;
 
 /// The call with which a gateway uses a pool that another node manages.
 public final class PoolCalls {
-    /// Only gateways may respond, because the response determines which machines users are routed to.
+    /// Runs a pool operation on the node that manages the pool. That node must be a gateway, because its response
+    /// determines where users' traffic goes.
     public static final NodeCall<PoolMessages.Request, JsonNode> POOLS = new NodeCall<>(
             "/v1/pools", GATEWAYS, GATEWAYS, PoolMessages.Request.class, JsonNode.class, PoolCalls::pools);
 

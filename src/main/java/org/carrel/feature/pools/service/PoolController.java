@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 /// from the agents on the machines.
 final class PoolController implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PoolController.class);
-    /// The queue's capacity, which exceeds one response from every slot. An event that does not fit is dropped, and
-    /// its request is repeated later.
+    /// The capacity of the event queue, which is more than enough for one response from every machine. If the queue
+    /// is full, a response is dropped, and the controller repeats the request later.
     private static final int MAILBOX_CAPACITY = 10_000;
     /// The maximum number of concurrent calls to the cloud provider and to machines.
     private static final int MAX_CONCURRENT_CALLS = 32;
@@ -136,7 +136,8 @@ final class PoolController implements AutoCloseable {
         post(() -> on(event));
     }
 
-    /// Advances the pool. The controller has no timer, so this method must be called every few seconds.
+    /// Refreshes the list of machines and processes timeouts. The controller has no timer, so call this method
+    /// every few seconds.
     void tick() {
         post(() -> {
             list();
@@ -161,8 +162,8 @@ final class PoolController implements AutoCloseable {
     }
 
     /// Requests a machine for the user.
-    /// @return a future that completes with the token once a machine is assigned, or was launched for the user and
-    ///     is listed by the cloud provider; it completes with empty as soon as a longer wait is certain
+    /// @return a future with the machine's token. A machine that was launched for this user counts as soon as the
+    ///     cloud provider lists it. If no machine can be expected soon, the future completes with empty
     CompletableFuture<Optional<SlotToken>> requestMachine(UserId user) {
         CompletableFuture<Optional<SlotToken>> given = new CompletableFuture<>();
         post(() -> {
@@ -195,8 +196,8 @@ final class PoolController implements AutoCloseable {
         parts.runs().recordSlots(name(), snapshot.state().observations(), parts.type(), hour, now);
     }
 
-    /// Restarts with a newer manager's epoch. Agents obey only the latest epoch, and managers with the same epoch
-    /// can work together.
+    /// Resets the pool's state and takes over the epoch of a newer pool manager. Machines obey only the highest
+    /// epoch. With equal epochs, both managers can keep working.
     private void restartWithEpoch(long epoch) {
         if (isRestarting) return;
         isRestarting = true;
@@ -253,8 +254,8 @@ final class PoolController implements AutoCloseable {
         return Optional.empty();
     }
 
-    /// Returns whether the user's machine is being claimed or launched, or might be one that has not responded to
-    /// this manager yet.
+    /// Returns whether the user may get a machine within moments. This is the case if a machine is being assigned
+    /// to or launched for the user. It is also the case while some machine's owner is still unknown.
     private boolean mayComeSoon(UserId user) {
         return !snapshot.isListed()
                 || snapshot.state().slots().stream().anyMatch(slot -> switch (slot.state()) {
@@ -316,7 +317,8 @@ final class PoolController implements AutoCloseable {
         return all;
     }
 
-    /// Stores the time of last use at the cloud provider, so that the pool's next manager also knows it.
+    /// Stores a machine's time of last use at the cloud provider, so that the pool's next manager also knows that
+    /// time.
     private void recordUse(SlotToken token, Found machine) {
         if (machine.agent().isPresent()) return;
         Optional<Instant> seen = parts.uses().last(token);
@@ -338,7 +340,12 @@ final class PoolController implements AutoCloseable {
                 });
             case PoolEffect.Start(var token) -> call(() -> engine.start(token).ifPresent(this::postEvent));
             case PoolEffect.Terminate(var token, var reason) -> {
-                log.info("machine terminated pool={} slot={} token={} why=\"{}\"", name(), token.slot(), token, reason);
+                log.info(
+                        "machine terminated pool={} slot={} token={} reason=\"{}\"",
+                        name(),
+                        token.slot(),
+                        token,
+                        reason);
                 call(() -> runOrLog(() -> engine.terminate(token)));
             }
             case PoolEffect.Tag(var token, var notes) ->
@@ -368,7 +375,7 @@ final class PoolController implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /// Runs a call and only logs a failure, because a later step repeats the call.
+    /// Calls the cloud provider. A failure is only logged, because the controller repeats the call later.
     private void runOrLog(Call call) {
         try {
             call.run();

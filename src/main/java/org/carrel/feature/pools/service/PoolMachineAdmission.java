@@ -34,29 +34,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Extends session admission, so that users can also access the cloud machines assigned to them. The pool managers
-/// determine who owns a machine. They are queried for each admission, and concurrent admissions share one query. They
-/// are also polled every few seconds once a user has been admitted.
+/// Extends the access check for sessions to the cloud machines that are assigned to users.
+///
+/// Each check asks the pool managers who owns the machine. Concurrent checks share one query. After the first
+/// successful check, this class also polls the managers every few seconds.
 public final class PoolMachineAdmission implements Admission, Machines, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PoolMachineAdmission.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
-    /// How long a cached owner remains valid while the pool manager does not respond. The period is short, because
-    /// the cloud provider reuses the addresses of terminated machines.
+    /// How long a machine's cached owner stays valid while the pool manager does not respond. The period is short,
+    /// because the machine may terminate and the cloud provider may reuse its address.
     private static final long CACHE_TTL_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /// How long to suspend queries after the pool managers fail to respond. A query can block, and every request
-    /// for an unknown session triggers one.
+    /// How long to stop querying the pool managers after they fail to respond. Otherwise every request for an
+    /// unknown session would block on another query.
     private static final long BACKOFF_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /// The startup period during which requests wait instead of being refused. A pool manager needs several seconds
-    /// after it starts to learn who owns each machine.
+    /// For this long after Carrel starts, a request for a machine with an unknown owner waits instead of being
+    /// refused. A new pool manager needs several seconds to learn who owns each machine.
     private static final Duration STARTUP_GRACE = Duration.ofSeconds(20);
 
     private static final long ACTIVITY_REPORT_INTERVAL_NANOS =
             Duration.ofSeconds(1).toNanos();
 
-    /// The maximum number of requests that may wait for a query. Every request for an unknown session triggers a
-    /// query, and each waiting request counts against the gateway's limit on concurrent page requests.
+    /// The maximum number of HTTP requests that may wait for the pool managers. Any request for an unknown session
+    /// has to wait for them. Meanwhile it occupies one of the gateway's limited slots for page requests.
     private static final int MAX_WAITING = 250;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -87,12 +88,12 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
         }
     }
 
-    /// The result of querying all pools.
+    /// The result of querying all pools. Times are `System.nanoTime` values.
     /// @param incompleteReason the reason why the result may be incomplete
-    /// @param hasUnknownOwners whether some machine may have an owner that it has not reported yet
-    /// @param unlistedSince the `System.nanoTime` since which a cloud provider has not listed its machines. A
-    ///     provider that never lists them is assumed to have none
-    /// @param at the `System.nanoTime` at which the pools were queried
+    /// @param hasUnknownOwners whether some machine has not reported its owner yet
+    /// @param unlistedSince since when some pool has been waiting for its cloud provider's list. If the list never
+    ///     arrives, the pool is assumed to have no machines
+    /// @param at when the pools were queried
     private record Snapshot(
             Map<SessionId, CachedMachine> machines,
             Optional<String> incompleteReason,
@@ -178,8 +179,8 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
         }
     }
 
-    /// Returns the result of a query that started after this call, so that it includes a machine that was just
-    /// assigned.
+    /// Returns the current owners of all machines. A query that was already running is not reused, because it could
+    /// miss a machine that was just assigned.
     private Snapshot refresh() throws IOException, InterruptedException {
         long calledAt = System.nanoTime();
         if (queryPermit.getQueueLength() >= MAX_WAITING
@@ -235,9 +236,13 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
                 queriedAt);
     }
 
-    /// Returns the assignment of the machine in a slot. A machine that has not reported its owner since the pool
-    /// manager started keeps its previous owner, because machines are never reassigned. A machine that has never
-    /// reported belongs to the user for whom it was launched, so that this user can wait at its URL.
+    /// Returns the slot's machine with its user, or an empty list if it has no user.
+    ///
+    /// After a pool manager restarts, a machine takes a moment to report its user. The cached user applies
+    /// meanwhile, because machines are never reassigned.
+    ///
+    /// A new machine that is still booting belongs to the user for whom it was launched. That user can then wait at
+    /// the machine's URL.
     private static List<Machine> assignedMachines(Pools.Pool pool, Pools.Place slot, Snapshot before) {
         Optional<MachineDetails> rented = slot.machine();
         if (rented.isEmpty()) return List.of();

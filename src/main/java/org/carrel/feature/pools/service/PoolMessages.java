@@ -34,8 +34,9 @@ public final class PoolMessages {
     }
 
     /// A request to query or change a pool.
-    /// @param number the slot to retire, or the new maximum size of the pool
-    /// @param flag whether to retire the machine immediately, or whether to drain the pool
+    /// @param number for `RETIRE`, the slot number. For `RESIZE`, the pool's new maximum size
+    /// @param flag for `RETIRE`, whether to terminate the machine immediately. For `DRAIN`, true to drain and false
+    ///     to undrain
     public record Request(
             Operation what,
             @Nullable String pool,

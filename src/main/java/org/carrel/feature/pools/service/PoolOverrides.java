@@ -8,8 +8,8 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.feature.pools.model.PoolOverride;
 import org.carrel.feature.pools.model.PoolRules;
 
-/// The administrators' changes to pools in the replicated store, by the pool's name. Only gateways can write them, so
-/// a node that only runs sessions cannot rent machines.
+/// Stores administrators' changes to pools in the replicated store, keyed by pool name. Only gateways can write these
+/// records. Otherwise any node could rent machines by enlarging a pool.
 public record PoolOverrides(ReplicatedMap<PoolOverride> records) {
     private static final int MAX_POOLS = 1_000;
 
@@ -28,7 +28,7 @@ public record PoolOverrides(ReplicatedMap<PoolOverride> records) {
         records.awaitReplication();
     }
 
-    /// Draining takes effect even on a full disk.
+    /// Drains or undrains a pool. Draining takes effect even if a full disk prevents saving the change.
     void drain(String pool, boolean draining) throws IOException, InterruptedException {
         Function<Optional<PoolOverride>, PoolOverride> change =
                 known -> known.orElse(PoolOverride.NONE).drained(draining, records.writer());

@@ -14,13 +14,15 @@ import org.carrel.feature.pools.model.SlotState;
 /// forwarded to a node that manages the pool, so every node returns the same results. A call may block for several
 /// seconds, and throws `IOException` if the manager does not respond.
 public interface Pools {
+    /// The current state of one pool.
     /// @param purpose the name by which the legacy pool service's clients request the pool
-    /// @param minFree the configured number of free machines; the value in `rules` is 0 while the pool is draining
+    /// @param minFree the configured number of free machines. While the pool is draining, `rules` has 0 instead
     /// @param slots all slots in numerical order, including those that have never had a machine
-    /// @param spent this month's cost in millionths, as in `PoolRules.Cost`
-    /// @param draining whether the pool assigns no more machines and terminates each one when it is idle
-    /// @param isListed false if the manager has just started and `slots` does not reflect the cloud provider's
-    ///     machines yet
+    /// @param spent this month's cost, in millionths of the currency unit
+    /// @param draining whether the pool has stopped assigning machines. Each machine is then terminated once it is
+    ///     idle
+    /// @param isListed whether `slots` reflects the cloud provider's machines. False just after the pool manager
+    ///     has started
     record Pool(
             PoolRules rules,
             String purpose,
@@ -69,8 +71,8 @@ public interface Pools {
 
     /// The result of a request for a machine.
     sealed interface Wanted {
-        /// The machine is assigned to the user until it is released or idle. A machine that was launched for
-        /// the user may still be booting.
+        /// The user has a machine, and keeps it until releasing it or leaving it idle. A machine that was
+        /// launched for this user may still be booting.
         record Given(Place place) implements Wanted {}
 
         /// @param place the position in the queue, starting at 1
@@ -94,9 +96,9 @@ public interface Pools {
     /// never blocks or fails.
     void used(String pool, UserId user);
 
-    /// Overrides the pool's size. The override survives restarts, and lasts until the numbers in the settings
-    /// change. An empty argument keeps the current value.
-    /// @throws IllegalArgumentException with a message for the administrator, if the numbers are invalid
+    /// Overrides the pool's size. The override survives restarts of Carrel. It ends when `min-free` or `max`
+    /// changes in the settings file. An empty argument keeps the current value.
+    /// @throws IllegalArgumentException if the numbers are invalid. The message is meant for the administrator
     void resize(String pool, Optional<Integer> minFree, Optional<Integer> max) throws IOException, InterruptedException;
 
     /// @param draining true to start draining the pool, or false to stop

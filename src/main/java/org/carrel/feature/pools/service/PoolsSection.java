@@ -67,7 +67,7 @@ final class PoolsSection extends SettingsSection<List<PoolSettings>> {
                 Audience.EVERYBODY);
     }
 
-    /// Returns the simulated pool, which is used by the demo's machine app, the legacy pool service's commands and
+    /// Returns the demo's simulated pool. The demo uses it for the "machine" app, for the legacy pool API and for
     /// the pools page.
     private static PoolSettings demoPool() {
         PoolRules rules = new PoolRules(

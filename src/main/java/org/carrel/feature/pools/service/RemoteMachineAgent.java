@@ -16,9 +16,10 @@ import org.carrel.feature.pools.model.PoolEvent;
 import org.carrel.feature.pools.service.MachineAgentProtocol.OrderRequest;
 import org.carrel.feature.pools.service.MachineAgentProtocol.OrderResponse;
 
-/// Sends commands to the agent on a pool machine, at the address that the cloud provider reports. Requests are signed
-/// and use plain HTTP, because they contain no secrets. A machine that has reused another machine's address rejects
-/// commands that are not addressed to it.
+/// Sends commands to the agent on a pool machine, at the address that the cloud provider reports.
+///
+/// Commands are signed but contain no secrets, so plain HTTP is enough. Each command names its target machine. If
+/// another machine now has the address, that machine rejects the command.
 record RemoteMachineAgent(OrderKey key, MachineActivity lastUses, InstantSource time) implements MachineAgent {
 
     @Override

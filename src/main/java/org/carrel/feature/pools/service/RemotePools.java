@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A client for the pools that another node manages.
 public record RemotePools(RemoteNode node) implements Pools {
-    /// This timeout is long because the other node may have to rediscover a machine first.
+    /// This timeout is long because the pool's manager may first have to find a user's existing machine again.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
     /// This timeout is short because listing all pools waits for every node that manages a pool.
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);

@@ -18,7 +18,7 @@ public final class ClassroomPoolBenchmark {
     private static final int USERS = 60;
     private static final long CLASS_START = 40 * PoolScenario.MINUTE;
     private static final long CLASS_DURATION = 90 * PoolScenario.MINUTE;
-    /// A user who waits no longer than this counts as having received a warm instance.
+    /// If a user waits at most this long, the benchmark counts the user's instance as warm.
     private static final long WARM_THRESHOLD = 2 * PoolScenario.SECOND;
 
     /// The results of one pool configuration.

@@ -14,15 +14,15 @@ sealed interface PoolInput {
 
     record Pause(long at, int manager, long time) implements PoolInput {}
 
-    /// The engine has a temporary fault.
+    /// The simulated cloud provider has a temporary fault.
     record EngineFault(long at, Kind kind, long time) implements PoolInput {}
 
     enum Kind {
-        /// The engine rejects half of the calls.
+        /// The cloud provider rejects half of the calls.
         THROTTLES,
-        /// The engine has no capacity.
+        /// The cloud provider has no capacity.
         SOLD_OUT,
-        /// The engine executes calls, but half of the responses are lost.
+        /// The cloud provider executes all calls, but half of the responses are lost.
         ANSWERS_LOST,
         /// Calls take up to 90 seconds.
         SLOW,

@@ -121,8 +121,8 @@ final class PoolInvariants {
                             + next.plan().sentence());
     }
 
-    /// Checks the eventual invariants after the faults have stopped. Brief violations are tolerated, because a
-    /// change may be in progress.
+    /// Checks the conditions that must eventually hold once faults have stopped. Brief violations are tolerated,
+    /// because the pool may still be adjusting.
     void checkPeriodically() {
         if (world.scenario.byTags()) return;
         Map<String, String> violations = findViolations();

@@ -16,10 +16,10 @@ import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.PoolRules.Binding;
 
 /// All inputs of a pool simulation. The same scenario always produces the same steps.
-/// @param managers the number of concurrent pool managers; only the first remains after the faults stop
+/// @param managers the number of concurrent pool managers. Only the first remains after the faults stop
 /// @param sameEpoch whether all managers have the same epoch, which simulates faulty epoch assignment
-/// @param byTags whether instances are assigned through the engine's tags, which Carrel itself does not do
-/// @param forgets whether the engine lists terminated instances only briefly
+/// @param byTags whether instances are assigned through the cloud provider's tags. Carrel itself never does this
+/// @param forgets whether the cloud provider lists terminated instances only briefly
 /// @param faultsEnd the time at which the faults stop
 public record PoolScenario(
         long seed,
@@ -81,8 +81,8 @@ public record PoolScenario(
         return seed % 4 == 2 ? plain.withAdminActions() : plain;
     }
 
-    /// Adds administrator actions and scheduled demand. A separate random generator keeps the rest of the scenario
-    /// unchanged.
+    /// Adds random administrator actions and calendar entries. They use a separate random generator, so the rest of
+    /// the scenario stays unchanged.
     private PoolScenario withAdminActions() {
         SplittableRandom random = new SplittableRandom(seed * 31);
         List<PoolInput> more = new ArrayList<>(inputs);
@@ -120,7 +120,7 @@ public record PoolScenario(
         };
     }
 
-    /// Generates scheduled demand that ends before the faults stop.
+    /// Generates a calendar entry that ends before `FAULTS_END`.
     private static ExpectedUsers expected(SplittableRandom random) {
         long from = random.nextLong(5 * MINUTE, 20 * MINUTE);
         long until = random.nextLong(from + MINUTE, FAULTS_END);
@@ -128,7 +128,7 @@ public record PoolScenario(
                 "a class", PoolSimulation.time(from), PoolSimulation.time(until), 1 + random.nextInt(6));
     }
 
-    /// Creates a scenario without faults that has two managers, two users and two warm instances.
+    /// Creates a fault-free scenario with two pool managers, two users and two warm instances.
     static PoolScenario ofTwoUsers(long seed, boolean byTags) {
         long later = new SplittableRandom(seed).nextLong(20 * SECOND);
         List<PoolInput> inputs = List.of(

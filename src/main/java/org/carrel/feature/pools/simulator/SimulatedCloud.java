@@ -15,8 +15,10 @@ import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.RentedMachine.Status;
 
-/// Simulates a cloud engine such as EC2. Launches are idempotent per token for as long as the engine remembers the
-/// token. Each instance's listing and tags may be up to 30 seconds out of date, and the last write to a tag wins.
+/// Simulates a cloud provider such as EC2.
+/// * While the provider remembers a launch token, the token always yields the same instance.
+/// * An instance's listed state and tags may be up to 30 seconds out of date.
+/// * The last write to a tag wins.
 final class SimulatedCloud {
     private static final long LAG = 30 * PoolScenario.SECOND;
     private static final long LISTED = 12 * PoolScenario.MINUTE;
@@ -97,8 +99,8 @@ final class SimulatedCloud {
         return new PoolEvent.Launched(token, Status.RUNNING);
     }
 
-    /// Returns whether the engine still remembers the instance's token. As the engine contract requires, it does so
-    /// for slightly more than one round after termination.
+    /// Returns whether the simulated provider still remembers the instance's launch token. After a termination, the
+    /// token is remembered slightly longer than `EngineGuarantees.round` requires.
     private boolean isRemembered(SimulatedCloudMachine machine) {
         long round = world.scenario.rules().engine().round().toSeconds() * PoolScenario.SECOND;
         return machine.stateAt(now(), round + PoolScenario.MINUTE).isPresent();

@@ -18,8 +18,8 @@ import org.carrel.feature.pools.model.RentedMachine;
 import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.RentedMachine.Status;
 
-/// A simulated cloud instance and its agent. It keeps a history of its states, so that the engine can report outdated
-/// information.
+/// A simulated cloud instance and its agent. The instance keeps a history of its states, so that the simulated provider
+/// can report outdated information.
 final class SimulatedCloudMachine {
     private record Snapshot(long at, RentedMachine machine) {}
 
@@ -28,7 +28,7 @@ final class SimulatedCloudMachine {
     private final int image;
     private final SimulatedCloud cloud;
     private final List<Snapshot> history = new ArrayList<>();
-    /// Whether the instance is running but never becomes ready or has stopped responding.
+    /// Whether the instance is running but stuck. It either never becomes ready or has stopped responding.
     private boolean hangs;
     /// Whether the agent responds before the instance is ready.
     private final boolean isEarly;
@@ -73,8 +73,8 @@ final class SimulatedCloudMachine {
         history.add(new Snapshot(cloud.now(), new RentedMachine(token, status, startedAt, until, notes, false)));
     }
 
-    /// Returns the state at the given time. The result is empty before the launch, and after the engine has
-    /// forgotten a terminated instance.
+    /// Returns the instance's state at time `at`. The result is empty before the launch, and once the instance has
+    /// been terminated for longer than `remembered`.
     Optional<RentedMachine> stateAt(long at, long remembered) {
         for (int i = history.size() - 1; i >= 0; i--) {
             Snapshot snapshot = history.get(i);
@@ -126,7 +126,7 @@ final class SimulatedCloudMachine {
         return highestEpoch;
     }
 
-    /// Returns the instance's state at the end of each run.
+    /// Returns one state for each time that the instance stopped or was terminated.
     List<RentedMachine> runs() {
         Map<Instant, RentedMachine> runs = new LinkedHashMap<>();
         for (Snapshot snapshot : history)

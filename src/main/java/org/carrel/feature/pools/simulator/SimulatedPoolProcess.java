@@ -19,7 +19,7 @@ import org.carrel.feature.pools.model.RentedMachine.Notes;
 import org.carrel.feature.pools.model.Slot;
 import org.carrel.feature.pools.model.SlotState;
 
-/// Runs a pool manager's real `PoolState` in a simulated process that has clock skew and call latency, and that can
+/// Runs a pool manager's real `PoolState` in a simulated process. The process has clock skew and call latency, and can
 /// crash or pause.
 final class SimulatedPoolProcess {
     private static final long TICK_INTERVAL = 10 * PoolScenario.SECOND;
@@ -183,8 +183,8 @@ final class SimulatedPoolProcess {
                 .orElseGet(() -> new PoolEvent.Outranked(machine.get().highestEpoch()));
     }
 
-    /// Simulates the legacy pool service, which assigns an untagged instance by writing the user's name to a tag
-    /// and reading it back.
+    /// Assigns an instance as the legacy pool service does. If the instance has no user tag, this method writes the
+    /// user's name there. It then reads the tag back.
     private void byTags(SlotToken token, MachineOrder machineOrder) {
         if (machineOrder instanceof MachineOrder.Claim(var user)
                 && world.cloud.read(token).holder().isEmpty())

@@ -10,8 +10,8 @@ import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolEvent;
 
-/// Simulates the users of a pool. Each user polls randomly chosen pool managers until an instance is assigned, and then
-/// types occasionally.
+/// Simulates the users of a pool. Each user polls random pool managers to get an instance, and then sends occasional
+/// input to that instance.
 final class SimulatedPoolUsers {
     private static final long POLL_INTERVAL = 25 * PoolScenario.SECOND;
     private static final long INPUT_INTERVAL = 40 * PoolScenario.SECOND;

@@ -22,8 +22,8 @@ import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageWriter;
 import org.carrel.web.page.PortalLinks;
 
-/// Opens an app that runs on cloud instances, by redirecting to the user's instance or showing the queue. `StartPages`
-/// has already checked that the user intended the start.
+/// Opens an app that runs on cloud instances. The user is redirected to their instance, or sees a waiting page.
+/// `StartPages` has already checked that the user meant to start the app.
 public record MachinePages(PageResponses responses, PortalLinks links, Pools pools, Audit audit)
         implements MachineAppStarter {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);

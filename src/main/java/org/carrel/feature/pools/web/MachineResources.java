@@ -25,14 +25,15 @@ import org.carrel.web.rest.QueueFeed;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Shape;
 
-/// Provides the REST endpoints with which users list, wait for and release their cloud machines. Machines are
-/// identified by app. The initial request for a machine always comes from a page; see `MachinePages`.
+/// Provides the REST endpoints that let users list, wait for and release their cloud machines. The URLs identify a
+/// machine by its app. The first request for a machine always goes through `MachinePages`.
 public record MachineResources(Pools pools, AppCatalog appCatalog, Audit audit, EventStreams eventStreams) {
-    /// Lists the cloud instances that are assigned to the caller.
+    /// The API path for the cloud instances that are assigned to the caller.
     public static final String MACHINES = ApiProtocol.ROOT + "/machines";
 
     private static final String MACHINE_PATH = MACHINES + "/{app}";
-    /// The polling interval, which is much shorter than the time for which a pool keeps a user's queue position.
+    /// How often a waiting user's request is repeated. A pool drops a request that is not repeated, but only after
+    /// a much longer time.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
     public List<Route> routes() {

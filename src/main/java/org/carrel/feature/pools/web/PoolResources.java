@@ -20,7 +20,7 @@ import org.carrel.web.rest.Route;
 /// Provides the REST endpoints with which administrators manage pools of cloud machines. Every node returns the same
 /// results.
 public record PoolResources(Pools pools, Audit audit) {
-    /// Lists the pools of cloud instances.
+    /// The API path for the pools of cloud instances.
     public static final String POOLS = ApiProtocol.ROOT + "/pools";
 
     private static final String POOL_PATH = POOLS + "/{name}";

@@ -13,7 +13,8 @@ public record ListedAccounts(Accounts accounts) implements AccountNames {
         return accounts.idOf(name);
     }
 
-    /// A right can be granted to a name that nobody has had yet. That entry is listed too, so that it can be removed.
+    /// Returns the account's user name, even if no user has had that name yet. Owners can grant a right to such a
+    /// name in advance, and they must see the entry to remove it.
     @Override
     public Optional<UserId> nameOf(AccountId account) {
         return accounts.nameOf(account)

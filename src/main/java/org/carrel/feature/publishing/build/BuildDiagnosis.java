@@ -15,8 +15,9 @@ final class BuildDiagnosis {
     private static final int MAX_SHOWN_LENGTH = 400;
     private static final int CAUSE_LINES = 4;
 
-    /// Each row is a Debian package and the names that indicate it: headers, programs, libraries without `lib`, and
-    /// terms from `SystemRequirements`. The first matching row is used.
+    /// Maps names in build errors to Debian packages. Each row has a package, followed by a pattern for the names.
+    /// A name can be a header, a program, a library without `lib`, or a term from `SystemRequirements`. The first
+    /// matching row is used.
     private static final List<Known> KNOWN = Stream.of(
                     "build-essential make|gcc|cc|g\\+\\+|c\\+\\+|x86_64-linux-gnu-gcc|aarch64-linux-gnu-gcc",
                     "gfortran gfortran",
@@ -116,8 +117,9 @@ final class BuildDiagnosis {
                 + " `publishing.pypi` or to install the package";
     }
 
-    /// Finds a missing system dependency. Configure scripts also probe for optional features, so the last match is
-    /// used and unknown programs are ignored.
+    /// Finds a missing system dependency in the build output. Configure scripts also print harmless "not found"
+    /// messages about optional features. To skip those, this method takes the last match and ignores unknown
+    /// programs.
     private static Optional<String> missingDependency(List<String> lines) {
         for (Pattern pattern : MISSING_DEPENDENCY)
             for (String name : matches(pattern, lines).toList().reversed()) {
@@ -154,7 +156,8 @@ final class BuildDiagnosis {
                 + (debian.isEmpty() ? "" : install(truncate(debian)));
     }
 
-    /// Extracts the root cause, which is the first error in R's output and the last error in Python's.
+    /// Extracts the root cause from the build output. For R, that is the first error. For Python, it is the last
+    /// error.
     private static String cause(List<String> lines) {
         List<Integer> errors = IntStream.range(0, lines.size())
                 .filter(index -> ERROR.matcher(lines.get(index)).find())

@@ -18,13 +18,13 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
 import org.carrel.launch.Launcher.WorkloadStatus;
 
-/// Monitors one build job until it ends. It copies the job's output to the build log, and enforces the limits that
-/// neither the untrusted job nor the kernel enforces.
+/// Monitors one build job until it ends, and copies the job's output to the build log. The job is untrusted, so this
+/// class enforces the limits that the kernel does not.
 final class BuildJobMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration MEMORY_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final long MAX_OUTPUT_BYTES = 32L << 20;
-    /// The disk space that must stay free. A job that uses it up is stopped.
+    /// A build job is stopped if the free disk space falls below this amount.
     private static final long MIN_FREE_BYTES = 256L << 20;
     private static final int MAX_LINE_BYTES = 2000;
     /// The number of output lines that are searched for the cause of a failure.
@@ -32,7 +32,7 @@ final class BuildJobMonitor {
     /// A shell reports termination by a signal as 128 plus the signal number.
     private static final int KILLED = 128 + 9;
     private static final int FILE_TOO_LARGE = 128 + 25;
-    /// Matches errors about disk limits. `job.sh` prints the first of these messages.
+    /// Matches errors about disk limits. "Disk quota exceeded" is the message that `job.sh` prints.
     private static final Pattern DISK = Pattern.compile("Disk quota exceeded|File size limit exceeded|File too large");
     /// Matches the messages that compilers print when the kernel kills one of their processes.
     private static final Pattern MEMORY = Pattern.compile("Killed signal terminated program|^Killed$");

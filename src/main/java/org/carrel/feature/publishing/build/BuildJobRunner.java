@@ -26,7 +26,7 @@ import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.PrivateEnvironment;
 
-/// Runs the jobs of one build. Each job runs in `job.sh` as its own temporary system user, and leaves behind only the
+/// Runs the jobs of one build through `job.sh`. Each job gets its own temporary system user, and leaves behind only an
 /// archive of its result.
 /// @param tools the tool versions that the build uses
 record BuildJobRunner(

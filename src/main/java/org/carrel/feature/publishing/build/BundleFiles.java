@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Reads files from an unpacked bundle or a job's output, using file names that come from untrusted input.
+/// Reads files from an unpacked app upload or from a build job's output. The file names are treated as untrusted input.
 record BundleFiles(Path root) {
     /// The maximum size of a manifest, a lock file or a requirements file.
     private static final int MAX_TEXT_BYTES = 8 << 20;
@@ -44,7 +44,8 @@ record BundleFiles(Path root) {
         }
     }
 
-    /// Decodes UTF-8 text. Byte order marks and UTF-16, which Windows editors and shells write, are also accepted.
+    /// Decodes UTF-8 or UTF-16 text and removes any byte order mark. Windows editors and shells write UTF-16 and
+    /// byte order marks.
     static String text(byte[] bytes) {
         boolean isWide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
         return new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");

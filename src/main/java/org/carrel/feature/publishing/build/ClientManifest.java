@@ -40,8 +40,8 @@ record ClientManifest(
                         && (engines.contains("knitr") || !all.path("packages").isEmpty()))
             tools.put(
                     Tool.R, VersionRequirement.of(text(all.path("platform")), text(all.at("/environment/r/requires"))));
-        // R can call Python through reticulate. The field alone is not conclusive, because rsconnect-python sets it
-        // even for documents without code.
+        // R can call Python through reticulate. The `python` field alone does not show that Python is needed, because
+        // rsconnect-python sets it even for documents without code.
         boolean callsPython = tools.containsKey(Tool.R) && all.path("python").isObject();
         if (mode.needs(Tool.PYTHON) || callsPython || isQuarto && engines.contains("jupyter"))
             tools.put(

@@ -17,8 +17,9 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.FrameworkHints;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Runs an app from a directory with the detection and the scripts of published apps. There is no build: the app uses
-/// installed packages, and a document is rendered when its session starts.
+/// Runs an app directly from a directory. It uses the same framework detection and start scripts as published apps, but
+/// has no build step. The app uses the packages that are installed on the node. A document is rendered when its session
+/// starts.
 public final class DirectoryLauncher implements FrameworkLauncher {
     private static final List<String> VIRTUAL_ENVIRONMENTS = List.of(".venv", "venv");
 

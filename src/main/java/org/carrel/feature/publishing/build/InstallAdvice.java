@@ -37,7 +37,7 @@ record InstallAdvice(Set<String> debianPackages) {
         }
     }
 
-    /// Continues the sentence "ask an administrator to …".
+    /// Returns installation advice that completes the sentence "ask an administrator to …".
     String instruction(InstalledTool tool, List<String> packages) {
         List<String> others = withoutDebianPackage(tool, packages);
         if (others.isEmpty()) return "run: " + aptCommand(tool, packages);
@@ -45,7 +45,7 @@ record InstallAdvice(Set<String> debianPackages) {
                 + (others.size() == packages.size() ? "" : ", and run: " + aptCommand(tool, packages));
     }
 
-    /// A shell command that installs a framework for an app in a directory.
+    /// Returns a shell command that installs the missing packages for an app that runs from a directory.
     String command(InstalledTool tool, List<String> packages, BundleFiles app) {
         if (withoutDebianPackage(tool, packages).isEmpty()) return aptCommand(tool, packages);
         if (tool.tool() == Tool.R)

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 /// @param program the tool's main executable
 /// @param libraries the directories of the system's packages for the tool, in order of precedence
 record InstalledTool(Tool tool, Path program, DottedVersion version, List<Path> libraries) {
-    /// The packages that are not installed in any version.
+    /// Returns those of the given packages that are not installed. Versions are ignored.
     List<String> missing(List<String> packages) {
         Predicate<String> isInstalled =
                 tool == Tool.R ? name -> findRPackage(name).isPresent() : PythonLibrary.of(this)::has;

@@ -105,7 +105,8 @@ public final class LocalToolchain implements Toolchain {
                                 + "; that version is not available, so the server uses another one.");
     }
 
-    /// If there is no problem, this method also creates the scripts and links that `command` refers to.
+    /// Returns why this node cannot run the release, or empty if it can. In the latter case, also creates the
+    /// scripts and links that `command` needs.
     @Override
     public Optional<String> runProblem(Release release, List<InstalledPackage> packages) throws InterruptedException {
         Optional<ReleaseRuntime> known = ReleaseRuntime.of(release);
@@ -136,8 +137,8 @@ public final class LocalToolchain implements Toolchain {
         }
     }
 
-    /// Checks that the system packages that the release uses are installed. Any version is accepted, so that a
-    /// system update does not stop published apps.
+    /// Checks that this node has the system-wide packages that the release needs. Any version is accepted, so that
+    /// a system update does not break published apps.
     private static void requireSystemPackages(List<InstalledPackage> packages, InstalledTool tool)
             throws PublishRefusal {
         boolean isR = tool.tool() == Tool.R;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Identifies the operating system, to the extent that compiled packages depend on it.
+/// Identifies the operating system precisely enough to tell whether compiled packages are compatible.
 /// @param name the distribution, version and architecture, such as `debian 12 amd64`
 /// @param codename the name that package repositories use, such as `bookworm` or `rhel9`, or an empty string
 record MachineSystem(String name, String codename) {

@@ -16,8 +16,9 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the versions of R, Python and Quarto on the sessions' `PATH` and in `/opt`. The search runs on every call, so
-/// a new installation needs no restart. Each executable is queried for its version only once.
+/// Finds the installations of R, Python and Quarto on the sessions' `PATH` and in `/opt`. The search runs on every
+/// call, so Carrel finds a new installation without being restarted. Each executable is queried for its version only
+/// once.
 final class MachineTools {
     /// The search path of sessions.
     static final List<String> PATH = List.of("/usr/local/bin", "/usr/bin", "/bin");
@@ -54,8 +55,10 @@ final class MachineTools {
         return choose(tool, wish, NO_PREFERENCE);
     }
 
-    /// @param preference ranks the installations; it matters less than matching the publisher's minor version, and
-    ///     more than the rest of the version number
+    /// Selects an installation of the tool. The criteria, from most to least important, are:
+    /// * the same minor version as the publisher used
+    /// * the order given by `preference`
+    /// * the rest of the version number
     InstalledTool choose(Tool tool, VersionRequirement wish, Comparator<InstalledTool> preference)
             throws PublishRefusal, InterruptedException {
         List<InstalledTool> all = all(tool);
@@ -105,8 +108,8 @@ final class MachineTools {
         return Stream.concat(path.stream(), optDirectories).toList();
     }
 
-    /// Runs a tool to get its version and libraries. No isolation is needed, because it is a system program and
-    /// reads no publisher's files.
+    /// Runs a tool to get its version and library directories. The tool needs no isolation here, because it is a
+    /// system program and reads no uploaded files.
     private static InstalledTool inspect(Tool tool, Path program) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
                         Stream.concat(Stream.of(program.toString()), tool.versionArguments().stream())

@@ -26,7 +26,8 @@ enum PublishedKind {
             "index.qmd *.qmd *.Rmd *.ipynb *.md _quarto.yml _quarto.yaml"),
     QUARTO_SHINY(
             "quarto-shiny", Tool.R, "shiny rmarkdown", Rendering.QUARTO_SHINY, Serving.r("quarto"), "index.qmd *.qmd"),
-    /// Clients send it as `quarto-shiny` with the engine `jupyter`.
+    /// A Quarto document that uses Shiny for Python. Publishing clients declare this kind as `quarto-shiny` with
+    /// the engine `jupyter`.
     QUARTO_PYTHON_SHINY(
             "quarto-python-shiny",
             Tool.PYTHON,
@@ -70,8 +71,10 @@ enum PublishedKind {
         }
     }
 
-    /// The command that a session runs, which is `arguments` with `script` inserted after the program. An empty
-    /// command means that the app runs as Carrel's own kind `shiny`.
+    /// The command that a session runs. If `arguments` is empty, the app runs as Carrel's built-in `shiny` kind
+    /// instead.
+    /// @param script the script to insert as the program's first argument
+    /// @param arguments the program and its remaining arguments
     record Serving(String script, List<String> arguments) {
         static final Serving SHINY = new Serving("", List.of());
         static final Serving PAGES = new Serving("pages.pl", List.of("perl", "{socket}"));
@@ -169,8 +172,8 @@ enum PublishedKind {
         return serving;
     }
 
-    /// Returns whether sessions serve only static files, so that they need neither R nor Python and run none of the
-    /// publisher's code.
+    /// Returns whether sessions of this kind serve only static files. Such sessions need neither R nor Python, and
+    /// run none of the publisher's code.
     boolean isStatic() {
         return serving.equals(Serving.PAGES);
     }
@@ -180,8 +183,8 @@ enum PublishedKind {
         return defaultEntries.contains("app.py");
     }
 
-    /// Returns the case-insensitive patterns for the main file if the manifest names none, most likely first. A `*`
-    /// matches any prefix.
+    /// Returns file name patterns such as `*.Rmd`, most likely first. If the manifest names no main file, these
+    /// patterns find it. They are case-insensitive.
     List<String> defaultEntries() {
         return defaultEntries;
     }

@@ -26,12 +26,13 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
     /// underscore.
     static final String DIRECTORY = "_python";
 
-    /// Inside `DIRECTORY`: the files that wheels install outside of `site-packages`.
+    /// The subdirectory of `DIRECTORY` for the files that wheels install outside of `site-packages`.
     static final String DATA_DIRECTORY = "wheel-data";
 
     static final String PYPROJECT = "pyproject.toml";
 
-    /// Part of the cache key. Archives of the first format lack `DATA_DIRECTORY`.
+    /// The version of the archive format, which is part of the cache key. Archives in format 1 lack
+    /// `DATA_DIRECTORY`.
     private static final String FORMAT = "format 2";
 
     private static final String FROM_MACHINE = ".machine";
@@ -43,8 +44,9 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
             + "     (git\\+)?https?://\\S+"
             + " | (?!\\S*\\.(whl|zip|tar|tgz|gz|bz2|xz)\\b) \\w[^/@$]*");
 
-    /// @param file the name of the requirements file, which may not exist
-    /// @param extraPackages further required packages, in any version unless the file specifies one
+    /// @param file the name of the requirements file, which need not exist
+    /// @param extraPackages further required packages. Any version is accepted, unless the requirements file
+    ///     specifies one.
     List<InstalledPackage> provide(Digest bundle, String file, List<String> extraPackages)
             throws IOException, PublishRefusal, InterruptedException {
         BundleFiles files = jobRunner.filesOf(bundle);
@@ -72,8 +74,8 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
                 index.orElse(""),
                 extraPackages.toString(),
                 isShared ? "" : bundle.value(),
-                // The file's name is part of the key, because pip runs in the same directory and a file named `pip.py`
-                // would replace pip itself.
+                // pip runs in the directory of the requirements file. If that file were named `pip.py`, Python would
+                // run it instead of pip. The file's name is therefore part of the cache key.
                 file,
                 HexFormat.of().formatHex(bytes.orElse(new byte[0])));
         Digest key = ArchiveStore.digest(text);
@@ -99,7 +101,7 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
             List<String> missing =
                     names.stream().filter(name -> !library.has(name)).toList();
             if (!missing.isEmpty()) {
-                // Other lines are options or URLs, which may contain passwords.
+                // Show only package names. The other lines are options or URLs, which may contain passwords.
                 List<String> shown = missing.stream()
                         .filter(name -> name.matches("\\w[\\w.-]*"))
                         .toList();
@@ -115,7 +117,8 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
         }
     }
 
-    /// Extracts the package names. A line that does not name a package from an index is returned unchanged.
+    /// Extracts the package names from the lines of a requirements file. Other lines, such as URLs, are returned
+    /// unchanged.
     private static Stream<String> names(List<String> lines) {
         return lines.stream()
                 .filter(line -> !line.startsWith("--hash"))
@@ -132,7 +135,8 @@ record PythonPackages(PythonLibrary library, BuildJobRunner jobRunner, String bu
                 .toList();
     }
 
-    /// Returns whether pip needs no other file of the bundle. Returns false if that is uncertain.
+    /// Returns whether pip can install these requirements without reading any other file in the bundle. Returns
+    /// false if in doubt.
     static boolean isSelfContained(List<String> lines) {
         return lines.stream().allMatch(NEEDS_NO_FILE.asMatchPredicate());
     }

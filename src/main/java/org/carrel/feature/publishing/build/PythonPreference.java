@@ -7,8 +7,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Ranks a node's Python installations for one app. The app's files are only scanned roughly. A word that is mistaken
-/// for a package is missing from every installation, so it does not affect the order.
+/// Ranks a node's Python installations by how well they suit one app.
+///
+/// The scan of the app's files is rough and may mistake a word for a package name. Such a mistake does not affect the
+/// ranking, because every installation lacks that package.
 final class PythonPreference {
     private static final int MAX_NAMES = 1000;
     private static final Pattern REQUIRES_PYTHON = Pattern.compile("(?m)^requires-python *= *[\"']([^\"']{1,50})");

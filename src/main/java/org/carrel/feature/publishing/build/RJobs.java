@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Provides R packages from this machine, from the cache, or by running the build jobs `search.R` and `install.R`.
+/// Provides R packages from this machine, from the cache, or from a repository. The build jobs `look.R` and `install.R`
+/// access the repositories.
 record RJobs(InstalledTool r, BuildJobRunner jobRunner) implements RPackageSource {
     /// The maximum size of the list of available packages. The list for all of CRAN is about 5 MB.
     private static final int MAX_INDEX_BYTES = 64 << 20;
@@ -63,7 +64,8 @@ record RJobs(InstalledTool r, BuildJobRunner jobRunner) implements RPackageSourc
                         "CARREL_PACKAGE", it.name(),
                         "CARREL_ADDRESS", offer.address(),
                         "CARREL_INSIDE", it.from() instanceof RPackage.GitHub(var _, var inside) ? inside : "")));
-        // Reject any other directory, because it could replace another package in the jobs that use this archive.
+        // The archive must contain only the package's own directory. An extra directory could replace another package
+        // in the jobs that use this archive.
         try (Stream<Path> made = Files.list(jobRunner.files().tree(archive))) {
             if (!made.map(top -> String.valueOf(top.getFileName())).toList().equals(List.of(it.name())))
                 throw PublishRefusal.badRequest(

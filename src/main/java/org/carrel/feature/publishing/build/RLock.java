@@ -18,9 +18,10 @@ import java.util.stream.Stream;
 import org.carrel.feature.publishing.build.RPackage.Dependencies;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// The R packages that a bundle declares, at most `MAX_PACKAGES`. They are read from the manifest, `renv.lock` or
-/// `packrat/packrat.lock`, in that order of preference. Clients generate the manifest from the lock file and the app's
-/// code.
+/// The R packages that a bundle declares, at most `MAX_PACKAGES`.
+///
+/// The preferred source is the manifest, which publishing clients generate from the lock file and the app's code. The
+/// fallbacks are `renv.lock` and then `packrat/packrat.lock`.
 /// @param defaultRepositories the repositories for dependencies that the bundle does not declare
 record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories defaultRepositories) {
     static final int MAX_PACKAGES = 1000;
@@ -105,8 +106,8 @@ record RLock(SortedMap<String, RPackage> packages, RPackage.Repositories default
         return of(PACKRAT, entries, repositoryUrls, repositories);
     }
 
-    /// Treats all dependencies as `LinkingTo`, for a lock file that does not say which ones a package is compiled
-    /// against.
+    /// Treats all named dependencies as `LinkingTo`. Some lock files do not say which dependencies a package is
+    /// compiled against.
     private static Dependencies allLinked(String names) {
         return Dependencies.of(Map.of("LinkingTo", names));
     }

@@ -23,8 +23,8 @@ record RPackage(String name, DottedVersion version, From from, Optional<Dependen
     /// The source of a package's code. The string form of each implementation is part of cache keys.
     sealed interface From {}
 
-    /// @param addresses the repository URLs in order of preference, or empty for those configured in the machine's
-    ///     R
+    /// @param addresses the repository URLs in order of preference. If the list is empty, R uses the repositories
+    ///     that are configured on this machine.
     record Repositories(List<String> addresses) implements From {}
 
     /// @param address the URL of the commit's archive

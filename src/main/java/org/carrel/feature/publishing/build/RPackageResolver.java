@@ -25,11 +25,12 @@ import org.carrel.feature.publishing.service.ArchiveStore;
 import org.carrel.feature.publishing.service.BuildLog;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
-/// Provides an app's R packages in dependency order. For each package, it tries the same version on the machine, then
-/// the cache, and then the repository. If the version is unavailable, another version is used.
+/// Provides an app's R packages in dependency order. The resolver looks for each requested version on this machine,
+/// then in the cache, and then in the repository. If that version is unavailable, the resolver uses another version.
 ///
-/// A package's cache key identifies all code that runs during its installation. A bundle that declares false versions
-/// or dependencies can therefore affect only bundles that declare the same.
+/// A package's cache key identifies all code that runs during the package's installation. If a bundle declares false
+/// versions or dependencies, it gets different keys. Its cache entries therefore affect only bundles with the same
+/// false declarations.
 final class RPackageResolver {
     /// The maximum depth of dependencies. The deepest real chains have about fifteen levels.
     private static final int MAX_DEPTH = 100;
@@ -53,7 +54,7 @@ final class RPackageResolver {
         this.log = log;
     }
 
-    /// @param extraPackages further required packages, in any version unless the lock file specifies one
+    /// @param extraPackages further required packages. Any version is accepted, unless the lock file specifies one.
     List<InstalledPackage> provide(List<String> extraPackages)
             throws IOException, PublishRefusal, InterruptedException {
         for (String name : lock.packages().keySet()) provide(name, Dependencies.ANY);
@@ -101,8 +102,9 @@ final class RPackageResolver {
         }
     }
 
-    /// Returns whether the machine has the requested version. A GitHub commit never matches, because it has the
-    /// version number of the preceding release.
+    /// Returns whether this machine has the requested version of the package. Always returns false for a package
+    /// from GitHub. A commit keeps the version number of the preceding release, so the number does not identify the
+    /// code.
     private boolean isInstalledOnMachine(RPackage wanted) {
         return !(wanted.from() instanceof RPackage.GitHub)
                 && supply.findInstalled(wanted.name())
@@ -156,7 +158,7 @@ final class RPackageResolver {
     }
 
     private Provided ofMachine(RPackage own) throws IOException, PublishRefusal, InterruptedException {
-        // The packages that an installed package was only compiled against need not be present.
+        // The package is already compiled, so its `LinkingTo` dependencies need not be present.
         SortedMap<String, DottedVersion> needs = new TreeMap<>(needs(own).all());
         needs.keySet()
                 .removeIf(name -> needs(own).linked().contains(name)
@@ -194,8 +196,9 @@ final class RPackageResolver {
                 loads);
     }
 
-    /// Computes a package's cache key. A dependency that is only loaded contributes its source but not its version,
-    /// so that updating it does not force recompilation.
+    /// Computes a package's cache key. If the package loads a dependency but is not compiled against it, the key
+    /// includes the dependency's source and omits its version. An update of that dependency then does not force
+    /// recompilation.
     private Digest key(RPackage it, SortedSet<String> loads) {
         StringJoiner text = new StringJoiner("\n").add(builtFor).add(it + " " + it.from());
         for (String name : needs(it).linked())
@@ -235,7 +238,8 @@ final class RPackageResolver {
         return found;
     }
 
-    /// Names all unavailable packages, so that the publisher does not discover them one deployment at a time.
+    /// Creates an error that lists all unavailable packages, so that the publisher does not discover them one
+    /// deployment at a time.
     private PublishRefusal notAvailable(String shown, String name, Repositories repositories)
             throws IOException, PublishRefusal, InterruptedException {
         List<String> missing = new ArrayList<>(List.of(name));

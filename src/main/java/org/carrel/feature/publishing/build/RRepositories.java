@@ -23,7 +23,7 @@ record RRepositories(Optional<String> override, String codename) {
         return ADDRESS.matcher(text).matches();
     }
 
-    /// @param named the bundle's repositories, of which invalid URLs are ignored
+    /// @param named the repository URLs that the bundle names. Invalid URLs are ignored.
     RPackage.Repositories of(Collection<String> named) {
         if (override.filter(it -> it.contains("/__linux__/")).isPresent())
             return new RPackage.Repositories(List.of(override.get()));
@@ -36,8 +36,9 @@ record RRepositories(Optional<String> override, String codename) {
                 .toList());
     }
 
-    /// Lock files name a release of Bioconductor, but not its repositories. `look.R` finds those on R's mirror.
-    /// @param release `3.16`, or the Git branch `RELEASE_3_16`; anything else is ignored
+    /// Returns the named repositories plus a placeholder for a Bioconductor release. Lock files name only the
+    /// release. `look.R` later finds the release's repositories on R's mirror.
+    /// @param release a version such as `3.16`, or a Git branch such as `RELEASE_3_16`. Any other value is ignored.
     RPackage.Repositories withBioconductor(Collection<String> named, String release) {
         String version = release.replace("RELEASE_", "").replace('_', '.');
         List<String> addresses = new ArrayList<>(of(named).addresses());
@@ -45,8 +46,8 @@ record RRepositories(Optional<String> override, String codename) {
         return new RPackage.Repositories(List.copyOf(addresses));
     }
 
-    /// Expands a Posit Package Manager URL to the binary repository for this machine and the source repository. The
-    /// publisher's own platform is ignored.
+    /// Expands a Posit Package Manager URL into two URLs: first the binary repository for this machine, then the
+    /// source repository. If the given URL names the publisher's platform, that part is ignored.
     private Stream<String> binariesFirst(String address) {
         Matcher managed = POSIT_REPOSITORY.matcher(address);
         if (!managed.matches()) return Stream.of(address);

@@ -12,8 +12,9 @@ import org.carrel.feature.publishing.model.Release;
 /// @param system the `MachineSystem` name that the packages were compiled for, or an empty string if the release has no
 ///     packages of its own
 record ReleaseRuntime(PublishedKind mode, String entry, Map<Tool, DottedVersion> tools, String system) {
-    /// Parses a release's runtime properties. A release without properties is a Shiny app for the machine's R.
-    /// @return empty if only a newer version of Carrel supports the release's kind
+    /// Parses a release's runtime properties. A release without properties is a Shiny app that runs with the
+    /// machine's R.
+    /// @return empty if the release's kind needs a newer version of Carrel
     static Optional<ReleaseRuntime> of(Release release) {
         Map<String, String> properties = release.runtime();
         Map<Tool, DottedVersion> tools = new EnumMap<>(Tool.class);

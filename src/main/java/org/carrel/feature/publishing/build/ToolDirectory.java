@@ -110,8 +110,8 @@ final class ToolDirectory {
         Files.move(Files.createSymbolicLink(fresh, target), link, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Returns an environment that selects these tool versions, and that prefers this library's packages to the
-    /// machine's.
+    /// Returns the environment variables that select the given tool versions. The variables also give the packages
+    /// in `library` precedence over system packages.
     Map<String, String> environment(Map<Tool, DottedVersion> tools, Path library) {
         Map<String, String> environment = new HashMap<>();
         List<String> path = new ArrayList<>();

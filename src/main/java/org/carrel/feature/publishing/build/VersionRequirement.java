@@ -35,9 +35,13 @@ record VersionRequirement(String madeWith, String requires) {
         return new VersionRequirement(parts[0], parts.length > 1 ? parts[1] : "");
     }
 
-    /// Selects a version. The order of preference is the publisher's version, the newest with the same minor
-    /// version, the next newer version, and the next older version. Another major version is used only if
-    /// `requires` allows it.
+    /// Selects an installed version, in this order of preference:
+    /// 1. the publisher's version
+    /// 2. the newest patch of the publisher's minor version
+    /// 3. the next newer version
+    /// 4. the next older version
+    ///
+    /// A different major version qualifies only if `requires` allows it.
     /// @param installed the installed versions, with the default first
     Optional<DottedVersion> choose(List<DottedVersion> installed) {
         List<DottedVersion> allowed = installed.stream().filter(this::allows).toList();
@@ -64,7 +68,8 @@ record VersionRequirement(String madeWith, String requires) {
                         clause.matches() && satisfies(version, clause.group(1), new DottedVersion(clause.group(2))));
     }
 
-    /// Evaluates one clause. `==4.2` matches every 4.2.x version, because that is what publishers intend.
+    /// Returns whether a version satisfies one clause of a constraint. `==4.2` matches every 4.2.x version, because
+    /// that is what publishers intend.
     private static boolean satisfies(DottedVersion version, String operator, DottedVersion named) {
         return switch (operator) {
             case "~=" -> version.isAtLeast(named) && version.hasSamePrefix(Math.max(1, named.length() - 1), named);

@@ -125,8 +125,8 @@ public final class PublishCommand extends ApiCommand {
         return ExitCode.OK.code();
     }
 
-    /// Reads the values of the `--env` variables from the environment. Values are never accepted on the command
-    /// line, because every user of the machine can read it.
+    /// Reads the values of the `--env` variables from the environment. `--env` itself accepts no values, because
+    /// every user of the machine can read the command line.
     private Map<String, String> readVariables() throws CommandException {
         Map<String, String> values = new TreeMap<>();
         for (String variable : variables) {

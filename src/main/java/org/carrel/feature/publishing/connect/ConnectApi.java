@@ -16,7 +16,7 @@ import org.carrel.feature.publishing.service.Publishing;
 /// Serves the part of the Posit Connect API that publishing clients use. See the package documentation for details.
 public final class ConnectApi implements Handler {
     private static final String API = "/__api__";
-    /// The endpoints that a client polls until the user has confirmed its token.
+    /// The endpoints that a publishing client polls until the user has confirmed the client's token.
     private static final List<String> CURRENT_USER_PATHS = List.of(API + "/users/current", API + "/v1/user");
 
     private final ConnectAuthenticator authenticator;
@@ -27,8 +27,9 @@ public final class ConnectApi implements Handler {
         Answer.Whole answer(ConnectCall call) throws PublishRefusal, IOException, InterruptedException;
     }
 
-    /// An API route. All routes enforce the `PUBLISH_TOKEN` rule, because a `ConnectCall` needs the principal that
-    /// `ConnectAuthenticator.publisher` returns.
+    /// An API route. Every endpoint receives a `ConnectCall`, whose principal comes from
+    /// `ConnectAuthenticator.publisher`. That method enforces the `PUBLISH_TOKEN` rule, so no route can skip the
+    /// rule.
     private record Route(String method, Pattern path, Endpoint call) {
         /// @param path the path pattern, in which `*` matches one segment
         Route(String method, String path, Endpoint call) {

@@ -85,8 +85,8 @@ record ConnectAuthenticator(Publishing publishing, SignedTokens tokens, InstantS
         };
     }
 
-    /// Verifies the request's signature and timestamp. The signature covers the body's checksum, which
-    /// `ChecksumVerifyingStream` verifies.
+    /// Verifies the request's signature and timestamp. The signature covers the checksum header.
+    /// `ChecksumVerifyingStream` later checks the body against that header.
     private void requireSigned(RequestHead head, ClientKey key) throws PublishRefusal {
         String date = head.header("Date").orElse("");
         Optional<String> checksum = head.header(ChecksumVerifyingStream.HEADER);

@@ -11,9 +11,12 @@ import org.carrel.domain.user.ClientKey;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.web.api.TokenRequest;
 
-/// Lets a publishing client sign in through the browser. The client sends a token and a public key, and opens the
-/// returned URL. It then polls the current-user endpoint until the user confirms the token on that page. The URL
-/// contains the token's digest and the key, so gateways keep no state in the meantime (docs/adr/0012).
+/// Lets a publishing client sign in through the browser (docs/adr/0012):
+/// 1. The client sends a token and a public key, and receives the URL of a confirmation page.
+/// 2. The client opens that page in the user's browser.
+/// 3. The client polls the current-user endpoint until the user confirms the token.
+///
+/// The URL contains the token's digest and the key, so gateways need not store unconfirmed tokens.
 final class ConnectBrowserSignIn {
     private ConnectBrowserSignIn() {}
 

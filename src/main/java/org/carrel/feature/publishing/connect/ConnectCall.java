@@ -15,7 +15,8 @@ import org.carrel.feature.publishing.service.Publishing;
 /// A Posit Connect API request from an authenticated publisher.
 /// @param path the matched route, whose capture groups are the path parameters
 record ConnectCall(Request request, Principal principal, MatchResult path) {
-    /// The maximum size of a JSON body. It is large enough for all of an app's variables, however they are escaped.
+    /// The maximum size of a JSON body. All of an app's environment variables fit within this limit, regardless of
+    /// how the client escapes them.
     private static final int MAX_JSON_BYTES = 256 * 1024;
 
     Publishing.Actor requester() {

@@ -61,9 +61,11 @@ record ConnectContentEndpoints(Publishing publishing) {
         }
     }
 
-    /// Returns the apps that the caller owns, optionally filtered by name. Clients overwrite the first app that
-    /// matches a name. For that reason, even administrators get only the apps that they own, and apps that the
-    /// caller created are listed first.
+    /// Returns the apps that the caller owns, optionally filtered by name. The apps that the caller created come
+    /// first.
+    ///
+    /// Publishing clients overwrite the first app that matches a name. To protect other users' apps, even
+    /// administrators get only the apps that they own.
     private List<PublishedApp> ownedApps(ConnectCall call, Optional<String> name) throws PublishRefusal {
         List<PublishedApp> owned = publishing.managed(call.principal()).stream()
                 .filter(app -> app.owners().contains(call.principal().user()))
@@ -74,9 +76,10 @@ record ConnectContentEndpoints(Publishing publishing) {
         return name.isEmpty() || owned.isEmpty() ? owned : requireAuthored(call, owned);
     }
 
-    /// Keeps only the apps that the caller has published to before, and fails if there are none. Anyone can be made
-    /// an owner without consent, so a matching name alone must not send the caller's code and secrets to another
-    /// user's app.
+    /// Keeps only the apps that the caller has published to before, and fails if there are none.
+    ///
+    /// Another user could create an app with the same name and make the caller an owner without asking. Without
+    /// this check, the caller's code and secrets would go to that user's app.
     private static List<PublishedApp> requireAuthored(ConnectCall call, List<PublishedApp> named)
             throws PublishRefusal {
         List<PublishedApp> authored = named.stream()

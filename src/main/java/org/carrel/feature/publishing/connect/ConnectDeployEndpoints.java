@@ -90,8 +90,8 @@ record ConnectDeployEndpoints(Publishing publishing) {
                 publishing.await(call.principal(), call.resourceId(), first, Duration.ZERO), "status", "last_status"));
     }
 
-    /// Converts a task to JSON. A failure sets both "error" and "code", because Posit Publisher checks only the
-    /// first and Quarto only the second.
+    /// Converts a task to JSON. A failed task sets both `error` and `code`, because Posit Publisher checks only
+    /// `error` and Quarto checks only `code`.
     private static ObjectNode taskJson(Publishing.Task task, String linesField, String cursorField) {
         Deployment deployment = task.deployment();
         ObjectNode json = object().put("id", deployment.id())

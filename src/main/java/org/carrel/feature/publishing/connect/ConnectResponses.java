@@ -58,8 +58,8 @@ final class ConnectResponses {
                 .put("url", contentUrl(app, portal));
     }
 
-    /// Returns the fields shared by both app formats. Both timestamps are always set, because the R client cannot
-    /// list apps if any timestamp is missing.
+    /// Returns the app fields that the `content` and `application` responses share. The creation time and the
+    /// deployment time are always set, because the R client cannot list apps without them.
     private static ObjectNode common(PublishedApp app, String portal) {
         Instant deployed = app.history().deployments().stream()
                 .filter(Deployment::succeeded)
@@ -84,8 +84,8 @@ final class ConnectResponses {
                 .put("active", live.filter(it -> it.id() == version.id()).isPresent());
     }
 
-    /// Returns the URL of the app's page in the portal. Clients append `/access`, `/logs` or `/draft/ID`, and the
-    /// trailing `#` makes all of these open the same page.
+    /// Returns the URL of the app's page in the portal. Clients append `/access`, `/logs` or `/draft/ID` to the
+    /// URL. A trailing `#` turns that suffix into a fragment, so every variant opens the same page.
     static String dashboardUrl(PublishedApp app, String portal) {
         return portal + "/published/" + app.guid() + "#";
     }

@@ -8,8 +8,8 @@ import org.carrel.base.http.Answer;
 
 /// The Posit Connect endpoints that describe the server and the current user. Clients call them before publishing.
 final class ConnectServerInfoEndpoints {
-    /// The Posit Connect version that Carrel reports, which clients use to enable features. From this version on,
-    /// the Python client verifies a deployment before making it live.
+    /// The Posit Connect version that Carrel reports. Clients enable features based on this version. If a server
+    /// reports 2025.06.0 or later, the Python client verifies a deployment before making it live.
     private static final String VERSION = "2025.06.0";
 
     private static final int USER_IDS = 100_000_000;

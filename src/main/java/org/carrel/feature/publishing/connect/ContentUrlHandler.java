@@ -15,8 +15,8 @@ import org.carrel.feature.publishing.service.Publishing;
 /// Serves `/content/GUID/` for an app and `/content/GUID/_bundleID/` for a specific version. Browsers are redirected to
 /// the URL that starts the app.
 ///
-/// Publishing clients request these URLs to verify a deployment. No session is started for that check, because a
-/// version counts as built only after it has started successfully.
+/// Publishing clients request these URLs to verify a deployment. For them, the handler only checks that the version is
+/// built. That check needs no session, because every built version has already passed a test start.
 record ContentUrlHandler(Publishing publishing, ConnectAuthenticator authenticator) {
     private static final Pattern PATH =
             Pattern.compile("/content/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?:/_bundle([0-9]{1,9}))?/?");

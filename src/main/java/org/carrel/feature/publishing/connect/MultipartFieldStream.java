@@ -24,8 +24,9 @@ final class MultipartFieldStream extends BulkInputStream {
     private final InputStream form;
     private final String name;
     private final byte[] delimiter;
-    /// The read buffer. It starts with CRLF, because the first delimiter is not preceded by a line break (RFC 2046,
-    /// section 5.1.1).
+    /// The read buffer, which initially contains CRLF. A delimiter normally includes the preceding line break, but
+    /// the first delimiter of a body has none (RFC 2046, section 5.1.1). The added CRLF lets the same search find
+    /// every delimiter.
     private final byte[] buffer = Arrays.copyOf(new byte[] {'\r', '\n'}, BUFFER_SIZE);
     private int position;
     private int limit = 2;

@@ -27,15 +27,18 @@ import org.carrel.feature.publishing.model.AppRights;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.Variables;
 
-/// Merges an app received from an earlier version of Carrel into the app's record.
+/// Merges an app from an older node, which runs an earlier version of Carrel, into the local [AppRecord].
 ///
-/// Each part of the record has a change count, which this node sends as the part's stamp. A received part is ignored if
-/// its stamp is below the count, or if it only repeats what this node sent. Otherwise, [LegacyRights] translates the
-/// part, and the count is raised to the stamp. If a grant was refused, the count is raised by one more, so that the
-/// older node adopts this node's value.
+/// Older nodes put a stamp on each part of an app, such as its names or its permissions. This node counts the changes
+/// to each part and sends that count as the stamp. It handles a received part as follows:
+/// * If the stamp is below the count, or the part only repeats what this node sent, the part is ignored.
+/// * Otherwise, [LegacyRights] translates the part, and the count rises to the stamp.
+/// * If the translation refuses a grant, the count rises to the stamp plus one. The older node then takes over this
+///   node's value.
 ///
-/// Older nodes send only their latest state and forward each other's state, so a new grant looks the same as a missed
-/// revocation. They can therefore undo only their own revocations, never those of an upgraded node.
+/// Older nodes send only their latest state, and they also forward each other's state. This node therefore cannot tell
+/// whether an older node granted a right again or only missed its revocation. For that reason, older nodes may undo
+/// their own revocations, but never those of an upgraded node.
 record AppImport(LegacyApp old, AccountNames accounts) {
     AppRecord mergeInto(Optional<AppRecord> known) {
         AppRecord app = known.orElseGet(
@@ -79,8 +82,13 @@ record AppImport(LegacyApp old, AccountNames accounts) {
         return LegacyApp.of(app.view(accounts), app.changes()).permissions().value();
     }
 
-    /// Resolves user names to account IDs. A name that is already listed keeps its account, so a new user with a
-    /// removed user's name gains no rights. Removed accounts are never sent, so their absence is not a revocation.
+    /// Resolves the user names that an older node sent to account IDs.
+    ///
+    /// If a name belongs to an account in `known`, the name resolves to that account. A new user who reuses a
+    /// removed user's name thus gains no rights.
+    ///
+    /// Removed accounts in `known` stay in the result. Nodes never send removed accounts, so their absence from
+    /// `names` is not a revocation.
     private Set<String> accountsOf(Set<UserId> names, Rights known) {
         Set<String> ids = new HashSet<>();
         Set<UserId> added = new HashSet<>(names);
@@ -138,7 +146,8 @@ record AppImport(LegacyApp old, AccountNames accounts) {
         return LegacyRights.imported(rights, stamp, inForce, inForce);
     }
 
-    /// @param sent the value that this node sends for the part
+    /// Returns whether a part of an app that an older node sent contains a change to import.
+    /// @param sent the value of the same part that this node sends to older nodes
     private static <T> boolean isNew(Stamped<T> received, AppRecord app, String part, T sent) {
         long count = app.changes().of(part);
         return received.at() > count

@@ -22,7 +22,8 @@ import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
 
-/// A published app as earlier versions store and send it. All component names are part of that format.
+/// A published app in the format that earlier Carrel versions store and send. The names of the record components are
+/// part of that format.
 public record LegacyApp(
         String guid,
         int id,
@@ -35,8 +36,8 @@ public record LegacyApp(
         History history,
         boolean deleted) {
 
-    /// @param at the stamp; earlier versions use the time in milliseconds, and keep the value with the highest
-    ///     stamp
+    /// @param at the stamp. Earlier Carrel versions use the time in milliseconds as the stamp, and keep the value
+    ///     with the highest stamp.
     public record Stamped<T>(long at, T value) {}
 
     /// @param byName the variables; an empty value means that the variable was removed
@@ -49,7 +50,7 @@ public record LegacyApp(
         }
     }
 
-    /// A deployment that is ordered by its time.
+    /// A deployment in the legacy format, which orders deployments by time instead of by sequence number.
     public record TimedDeployment(
             String id,
             int version,
@@ -68,7 +69,8 @@ public record LegacyApp(
         }
     }
 
-    /// The request to build a version. The builder does not store the app, so its stamps do not matter.
+    /// A request to build a version of an app. The build node does not store `app`, so the stamps in `app` do not
+    /// matter.
     public record Build(LegacyApp app, TimedDeployment deployment) {
         public static Build of(PublishedApp app, Deployment deployment) {
             return new Build(LegacyApp.of(app, ChangeCounts.NONE), TimedDeployment.of(deployment));
@@ -97,8 +99,8 @@ public record LegacyApp(
                 app.deleted());
     }
 
-    /// Adjusts the permissions for earlier versions, which reject an app without an owner and lists that a merge
-    /// has made too long.
+    /// Adjusts the permissions so that earlier Carrel versions accept them. An app without an owner gets a
+    /// placeholder owner. If a merge has made a list of users or groups too long, the list is truncated.
     private static Permissions acceptable(String guid, Permissions permissions) {
         Set<UserId> owners = permissions.owners().isEmpty() ? Set.of(placeholderOwner(guid)) : permissions.owners();
         return new Permissions(

@@ -24,8 +24,8 @@ import org.carrel.feature.publishing.model.AppRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Imports and exchanges published apps in the format of earlier versions. That format has one file per app, a long
-/// poll for changes, and a call with which a gateway pushes each change.
+/// Imports and exchanges published apps in the format of earlier Carrel versions. Those versions store one file per
+/// app. Their nodes fetch changes by long polling, and their gateways also push each change.
 public final class LegacyApps implements LegacyState {
     public static final String CHANGES = "/v1/published/changes";
     public static final String LEARN = "/v1/published/learn";
@@ -72,7 +72,8 @@ public final class LegacyApps implements LegacyState {
         }
     }
 
-    /// Imports one app. As in earlier versions, a damaged file does not prevent startup.
+    /// Imports one app from its file. As in earlier Carrel versions, a damaged file does not prevent the node from
+    /// starting.
     private void importFile(Path file) {
         try {
             LegacyApp old = Json.readResponse(Files.readAllBytes(file), LegacyApp.class);
@@ -89,7 +90,8 @@ public final class LegacyApps implements LegacyState {
         }
     }
 
-    /// Subscribes to app deletions and deletes each app's archived legacy file, which contains the app's secrets.
+    /// Registers a listener that erases an app's archived legacy file when the app is deleted. That file contains
+    /// the app's secrets.
     public void eraseRetiredFilesOfDeletedApps(Path stateDirectory) {
         apps.subscribe((guid, app) -> {
             if (!app.deleted()) return;

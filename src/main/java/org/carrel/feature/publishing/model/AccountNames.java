@@ -8,6 +8,7 @@ import org.carrel.domain.user.UserId;
 public interface AccountNames {
     AccountId idOf(UserId name);
 
-    /// Returns the user who has this account's rights, or empty if the account was removed and no user has them.
+    /// Returns the name of the user who now holds this account's rights. Returns empty if the account was removed
+    /// and nobody took over its rights.
     Optional<UserId> nameOf(AccountId account);
 }

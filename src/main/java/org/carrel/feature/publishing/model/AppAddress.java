@@ -9,7 +9,8 @@ import java.util.Set;
 import org.carrel.domain.app.AppId;
 
 /// The address of a published app: its name in the catalog and in URLs.
-/// @param movedFrom the address that the app lost to another app, until the app is published again
+/// @param movedFrom the app's former address, if the app lost that address to another app. Publishing the app again
+///     clears this value.
 public record AppAddress(AppId id, Optional<AppId> movedFrom) {
     private static final int MAX_PREFIX_LENGTH = 33;
     private static final int SUFFIX_LENGTH = 6;
@@ -18,8 +19,8 @@ public record AppAddress(AppId id, Optional<AppId> movedFrom) {
         return new AppAddress(id, Optional.empty());
     }
 
-    /// Finds new addresses for apps that were given the same address on both sides of a partition. The oldest app
-    /// keeps the address. The result depends only on the records, so it is the same on every node.
+    /// Finds new addresses for apps that received the same address during a network partition. The oldest app keeps
+    /// the address. The result depends only on `apps`, so every node computes the same addresses.
     /// @return the new addresses, by GUID
     public static Map<String, AppAddress> resolveConflicts(Collection<AppRecord> apps) {
         Set<AppId> taken = new HashSet<>();

@@ -9,8 +9,8 @@ import org.carrel.domain.replication.LegacyRevision;
 public record AppLabels(
         Latest<String> name, Latest<String> title, Latest<AppAddress> address, Latest<String> description) {
     public static final int MAX_DESCRIPTION_LENGTH = 300;
-    /// The initial labels on every node, which ensure that two nodes that import the same app agree on the first
-    /// revision.
+    /// The labels of an app before any change. Every node starts from these labels, so two nodes that import the
+    /// same app agree on the first revision.
     public static final AppLabels NONE = new AppLabels(
             Latest.initial(""),
             Latest.initial(""),
@@ -26,8 +26,8 @@ public record AppLabels(
         return new AppNames(name.value(), title.value(), address.value().id());
     }
 
-    /// Returns the address for the new names. An unchanged address is reused, because it also records where the app
-    /// moved from.
+    /// Returns the address for the new names. If the app ID is unchanged, returns the current address, so that its
+    /// `movedFrom` value is kept.
     public AppAddress addressFor(AppNames next) {
         return next.app().equals(address.value().id()) ? address.value() : AppAddress.of(next.app());
     }

@@ -17,10 +17,12 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 
 /// A published app in the replicated store. Any gateway may change its copy, and the copies are [#merged] until they
-/// agree. The names of the components are a storage format. In every method, `by` is the writer ID of the local store.
+/// agree. The names of the record components are part of the storage format.
+///
+/// In every method, `by` is the writer ID of the local store.
 /// @param guid identifies the app permanently
 /// @param id identifies the app to older publishing clients
-/// @param trusted whether an administrator allows the app to share the portal's origin (docs/adr/0004)
+/// @param trusted whether an administrator allows the app to share the portal's web origin (docs/adr/0004)
 /// @param uploaders the accounts that uploaded any version, including versions that are no longer kept
 /// @param deleted whether the app was permanently deleted. The record is kept, so that a node that was offline cannot
 ///     restore the app
@@ -108,8 +110,8 @@ public record AppRecord(
         return with(labels.set(names, changes.revisionOf(LABELS), by), by);
     }
 
-    /// Sets the description. The change is not counted, because the earlier Carrel versions that rely on `changes`
-    /// do not support descriptions.
+    /// Sets the description without updating the counts in `changes`. Those counts exist for earlier Carrel
+    /// versions, which do not support descriptions.
     public AppRecord withDescription(String description, String by) {
         return with(labels.described(description, by), rights, trusted, variables, changes);
     }
@@ -147,7 +149,6 @@ public record AppRecord(
         return with(labels, rights, trusted, next, counts);
     }
 
-    /// Replaces the parts that `changes` counts.
     public AppRecord with(
             AppLabels labels, AppRights rights, Right trusted, Variables variables, ChangeCounts changes) {
         return new AppRecord(
@@ -197,7 +198,8 @@ public record AppRecord(
         return new AppRecord(
                 guid,
                 id,
-                // Two nodes that import an app from an earlier version may find different accounts for its publisher.
+                // When two nodes import an app from an earlier Carrel version, they may resolve its publisher to
+                // different accounts.
                 publisher.compareTo(other.publisher) <= 0 ? publisher : other.publisher,
                 created,
                 labels.merged(other.labels),

@@ -51,8 +51,8 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
                 above.set(groups, wanted.groups(), by));
     }
 
-    /// Sets the listed users. A removed account keeps its entry, because an administrator may still transfer its
-    /// rights to another user.
+    /// Returns `rights`, changed to list the `wanted` users. A removed account keeps its entry, because an
+    /// administrator may still transfer that account's rights to another user.
     private static Rights set(
             Rights rights, Set<UserId> wanted, AccountNames accounts, LegacyRevision above, String by) {
         Set<String> ids = new HashSet<>(rights.inForce());

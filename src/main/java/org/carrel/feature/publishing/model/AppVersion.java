@@ -37,7 +37,8 @@ public record AppVersion(
         return new AppVersion(id, Math.max(number, minNumber), by, at, bundle, bytes, requirements, release);
     }
 
-    /// Merges two records of a version. After concurrent builds, all nodes select the same release.
+    /// Merges two records of the same version. If concurrent builds produced different releases, every node picks
+    /// the same one.
     AppVersion merged(AppVersion other) {
         boolean wins = release.map(Release::name)
                         .orElse("")

@@ -6,14 +6,15 @@ import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 
-/// A request to build a version, unless it is already built, and usually to make it the live version.
+/// A request to build a version of an app and, usually, to make that version live. If the version is already built, the
+/// build is skipped.
 /// @param id the task ID that clients see
-/// @param sequence a number higher than that of every deployment known to the gateway. The successful deployment with
-///     the highest number determines the live version
+/// @param sequence the sequence number. The gateway picks a number above those of all deployments that it knows. The
+///     successful deployment with the highest number determines the live version
 /// @param version the version's ID
 /// @param by the requesting user, for display only. The name may now belong to another user
 /// @param activates false if the version is only built for a preview
-/// @param builder the node that builds the version. Empty if no build was needed or no node could build it
+/// @param builder the node that builds the version. Empty if no build was needed or no node could build the version
 public record Deployment(
         String id,
         long sequence,
@@ -24,7 +25,7 @@ public record Deployment(
         Optional<NodeName> builder,
         Outcome outcome) {
 
-    /// If nodes disagree, the state that is listed later wins.
+    /// The state of a deployment. If two nodes recorded different states, the constant that is declared later wins.
     public enum State {
         RUNNING,
         FAILED,
@@ -58,8 +59,9 @@ public record Deployment(
         return merged(new Deployment(id, sequence, version, by, at, activates, builder, other));
     }
 
-    /// Merges two records of a deployment and keeps the lower sequence number. A record that passed through an
-    /// earlier Carrel version has a number derived from its time, which is always higher.
+    /// Merges two records of the same deployment and keeps the lower sequence number. If a record passed through an
+    /// earlier Carrel version, its sequence number was replaced by a timestamp. That timestamp is always higher
+    /// than the original number.
     Deployment merged(Deployment other) {
         int order = Comparator.comparing(Outcome::state)
                 .thenComparing(Outcome::toString)

@@ -3,8 +3,8 @@ package org.carrel.feature.publishing.model;
 import java.util.regex.Pattern;
 import org.carrel.domain.Require;
 
-/// Identifies an archive by its content. A digest is enough to find the files on a machine, so it is disclosed only to
-/// nodes.
+/// Identifies an archive by its content. Anyone who knows a digest can find the archive's files on a node's disk.
+/// Carrel therefore discloses digests only to nodes.
 /// @param value the SHA-256 hash in hex
 public record Digest(String value) {
     private static final Pattern PATTERN = Pattern.compile("[0-9a-f]{64}");

@@ -14,7 +14,8 @@ import org.carrel.domain.user.UserId;
 /// @param users the users who may open the app
 /// @param groups the groups whose members may open the app
 public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> users, Set<String> groups) {
-    /// The maximum size of each of the three sets, which is checked when they are changed.
+    /// The maximum size of each of the sets `owners`, `users` and `groups`. The limit is checked when a user
+    /// changes the permissions.
     public static final int MAX_ENTRIES = 500;
 
     private static final int MAX_GROUP_NAME_LENGTH = 256;
@@ -32,7 +33,9 @@ public record Permissions(Set<UserId> owners, boolean everybody, Set<UserId> use
         return new Permissions(Set.of(publisher), false, Set.of(), Set.of());
     }
 
-    /// Applies the difference between `seen` and `wanted`, so that changes by others in the meantime are kept.
+    /// Applies a user's edit to these permissions, and keeps any changes that other users made in the meantime.
+    /// @param seen the permissions that the user saw before the edit
+    /// @param wanted the permissions that the user submitted
     public Permissions changed(Permissions seen, Permissions wanted) {
         return new Permissions(
                 changed(owners, seen.owners, wanted.owners),

@@ -9,12 +9,12 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 
-/// A published app at one moment, with user names in place of the account IDs of its [AppRecord].
-/// @param guid      identifies the app forever
-/// @param id        identifies the app to older publishing clients
-/// @param publisher who created the app. This is only a label: the name may belong to somebody else by now.
-/// @param authors   the owners who created the app or uploaded a version
-/// @param trusted   whether an administrator allows the app to share the portal's origin (docs/adr/0004)
+/// A snapshot of a published app, with user names in place of the account IDs of its [AppRecord].
+/// @param guid identifies the app permanently
+/// @param id identifies the app to older publishing clients
+/// @param publisher the user who created the app, for display only. The name may now belong to another user.
+/// @param authors the owners who created the app or uploaded a version
+/// @param trusted whether an administrator allows the app to share the portal's web origin (docs/adr/0004)
 public record PublishedApp(
         String guid,
         int id,
@@ -42,8 +42,9 @@ public record PublishedApp(
         return permissions.owners();
     }
 
-    /// Whether the app's pages may share the portal's origin in this user's browser. Anybody can be made an owner
-    /// without being asked, so only the authors count.
+    /// Returns whether the app's pages may share the portal's web origin in this user's browser. If the app is not
+    /// trusted, the user must be one of its authors. Being an owner is not enough, because anybody can be made an
+    /// owner without being asked.
     public boolean mayShareOriginFor(Owner user) {
         return trusted || authors.contains(user);
     }

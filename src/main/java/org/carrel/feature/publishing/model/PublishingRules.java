@@ -18,8 +18,8 @@ import org.carrel.domain.user.UserId;
 /// @param sizeBytes the maximum size of a bundle, packed or unpacked, and of each installed package
 /// @param buildTimeout the time limit for a deployment, including its time in the queue
 /// @param buildMemoryBytes the memory limit for each build step
-/// @param cran the R repository that replaces the repositories named in bundles, or empty to use those
-/// @param pypi the corresponding replacement for Python package indexes
+/// @param cran an R repository to use instead of the repositories that bundles name
+/// @param pypi a Python package index to use instead of the indexes that bundles name
 public record PublishingRules(
         Audience publishers,
         Resources demand,

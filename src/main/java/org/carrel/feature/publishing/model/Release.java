@@ -4,8 +4,8 @@ import static org.carrel.domain.Require.require;
 
 import java.util.Map;
 
-/// The result of building a bundle, which contains everything that a machine needs to run the app.
-/// @param files the digest of the archive of the app's directory
+/// The result of building a bundle. A release contains everything that a machine needs to run the app.
+/// @param files the digest of the archive that contains the app's directory
 /// @param packages the digest of the list of `InstalledPackage` entries
 /// @param runtime at most 16 toolchain-specific settings for starting the app
 public record Release(Digest files, Digest packages, Map<String, String> runtime) {

@@ -17,7 +17,8 @@ import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 
 /// The environment variables of a published app. All values are treated as secrets.
-/// @param byName the variables, including removed ones, so that a node that was offline cannot restore them
+/// @param byName the variables. A removed variable keeps its entry, so that a node that was offline cannot restore the
+///     variable
 public record Variables(Map<String, Variable> byName) {
     public static final Variables NONE = new Variables(Map.of());
     public static final int MAX_VARIABLES = 100;
@@ -39,8 +40,8 @@ public record Variables(Map<String, Variable> byName) {
                     "a variable name can contain only letters, digits and `_`, and cannot start with a digit");
     }
 
-    /// @param present whether the variable exists. A removal revokes this right, and therefore overrides a
-    ///     concurrent change of the value
+    /// @param present whether the variable exists. This flag is stored as a [Right], so that removing the variable
+    ///     acts as a revocation and overrides a concurrent change of the value
     public record Variable(Latest<Setting> setting, Right present) {
         public static final Variable UNSET =
                 new Variable(Latest.initial(new Setting(Optional.empty(), Instant.EPOCH)), Right.NEVER_GIVEN);

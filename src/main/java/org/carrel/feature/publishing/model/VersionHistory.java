@@ -11,14 +11,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.app.SessionVersion;
 
-/// The versions of a published app and their deployments. The live version is not stored. It follows from the
-/// deployments, so a failed version never becomes live, in whatever order the nodes receive them.
-/// @param versions    newest first
+/// The versions of a published app and their deployments.
+///
+/// The live version is not stored, but is derived from the successful deployments. A version whose deployment failed
+/// therefore never becomes live, even if nodes receive updates out of order.
+/// @param versions newest first
 /// @param deployments newest first
 public record VersionHistory(List<AppVersion> versions, List<Deployment> deployments) {
     public static final VersionHistory NONE = new VersionHistory(List.of(), List.of());
-    /// The number of built versions to keep, and separately of unbuilt versions. The live version and its
-    /// predecessor are always kept.
+    /// The number of built versions to keep. The same number of unbuilt versions is kept in addition. The live
+    /// version and the previously live version are always kept.
     public static final int VERSIONS_KEPT = 10;
 
     static final int DEPLOYMENTS_KEPT = 30;
@@ -46,7 +48,6 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return lastActivations(deployments).stream().findFirst().flatMap(it -> version(it.version()));
     }
 
-    /// Returns the previously live version.
     public Optional<AppVersion> previousLive() {
         return lastActivations(deployments).stream().skip(1).findFirst().flatMap(it -> version(it.version()));
     }
@@ -59,8 +60,8 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return deployments.isEmpty() ? 1 : deployments.getFirst().sequence() + 1;
     }
 
-    /// Returns the time for the next deployment. The time is later than all others even if this node's clock is
-    /// behind, because earlier Carrel versions order deployments by time.
+    /// Returns the timestamp for the next deployment. Earlier Carrel versions order deployments by time. The result
+    /// is therefore later than every existing deployment, even if this node's clock is behind.
     public Instant nextTime(Instant now) {
         return deployments.stream()
                 .map(it -> it.at().plusMillis(1))
@@ -104,8 +105,9 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return pruned(all, done);
     }
 
-    /// Makes the version numbers unique after two gateways have accepted uploads concurrently. This step is
-    /// separate from merging, because its result depends on which versions a node has received.
+    /// Makes the version numbers unique. Duplicates arise when two gateways accept uploads concurrently.
+    /// Renumbering is not part of merging, because the new numbers depend on which versions a node has received so
+    /// far.
     public VersionHistory renumbered() {
         List<AppVersion> oldestFirst = new ArrayList<>();
         for (AppVersion version : versions.reversed())
@@ -116,8 +118,8 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
         return new VersionHistory(oldestFirst.reversed(), deployments);
     }
 
-    /// Drops old versions and deployments. A node may need a dropped entry later, for example when a newer
-    /// deployment is abandoned. The store then resends the entry from a node that still has it.
+    /// Drops old versions and deployments. This node may need a dropped entry again, for example when a newer
+    /// deployment is abandoned. The replicated store then restores the entry from another node that still has it.
     private static VersionHistory pruned(List<AppVersion> versions, List<Deployment> deployments) {
         List<Deployment> activations = lastActivations(deployments);
         List<Deployment> kept = deployments.stream()
@@ -134,7 +136,7 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
                 versions.stream().filter(it -> needed.contains(it.id())).toList(), kept);
     }
 
-    /// Returns the deployments that activated the live version and its predecessor.
+    /// Returns the deployments that activated the live version and the previously live version.
     private static List<Deployment> lastActivations(List<Deployment> newestFirst) {
         Set<Integer> seen = new HashSet<>();
         return newestFirst.stream()

@@ -36,8 +36,8 @@ public final class ArchiveStore {
 
     record Stored<T>(Digest digest, long bytes, T checked) {}
 
-    /// Opens the store and deletes the incomplete files of an earlier process.
-    /// @param maxBytes the maximum size of a new archive; lowering it does not affect stored archives
+    /// Opens the store and deletes any incomplete files that an earlier Carrel process left behind.
+    /// @param maxBytes the maximum size of a new archive. Lowering the limit does not affect stored archives
     /// @param reserveBytes the disk space that must stay free, so that sessions can start
     public ArchiveStore(Path directory, long maxBytes, long reserveBytes) throws IOException {
         this.directory = directory;

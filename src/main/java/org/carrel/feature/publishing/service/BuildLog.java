@@ -10,14 +10,17 @@ import java.util.regex.Pattern;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.SecretValue;
 
-/// The log of a build, which the publisher can read while the build runs. The app's secrets are redacted. Program
-/// output is dropped after `MAX_CHARACTERS` characters, and Carrel's own messages after twice that amount.
+/// The log of a build, which the publisher can read while the build runs. The app's secrets are redacted.
+///
+/// Once the log reaches `MAX_CHARACTERS`, further program output is dropped. At twice that size, Carrel's own messages
+/// are dropped too.
 public final class BuildLog {
     private static final int MAX_CHARACTERS = 1 << 20;
     private static final int MAX_LINE_LENGTH = 1000;
     /// The maximum number of lines in one response.
     private static final int MAX_LINES = 2000;
-    /// Shorter values are not redacted, because they would match almost every line and cannot be real secrets.
+    /// The minimum length of a secret that is redacted. A shorter value would match almost every line and cannot be
+    /// a real secret.
     private static final int MIN_SECRET_LENGTH = 4;
     /// The length of the prefix by which a long secret is recognized in a truncated line.
     private static final int SECRET_PREFIX_LENGTH = 32;

@@ -26,9 +26,10 @@ import org.carrel.feature.publishing.model.Release;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs this node's builds. At most `MAX_CONCURRENT` run concurrently, and at most `MAX_PENDING` are running or queued.
-/// A build fetches its bundle, creates a release with the toolchain, tests the release, and copies it to the other
-/// nodes. Recent results are kept in memory, so that gateways can query them.
+/// Runs this node's builds. A build fetches its bundle, creates a release, tests the release, and copies it to the
+/// other nodes. Recent results stay in memory, so that gateways can query them.
+///
+/// At most `MAX_CONCURRENT` builds run at once. At most `MAX_PENDING` builds are running or queued.
 public final class BuildRunner implements AutoCloseable {
     private static final int MAX_CONCURRENT = 2;
     private static final int MAX_PENDING = 50;
@@ -129,8 +130,8 @@ public final class BuildRunner implements AutoCloseable {
         Instant deadline = parts.time().instant().plus(timeout);
         buildLog.info("Building version " + version.number() + " of "
                 + app.names().displayName() + " on " + parts.me() + ".");
-        // The R client removes variables that are not set on the publisher's computer without warning, so log each
-        // removal.
+        // If a variable is not set on the publisher's computer, the R client silently removes it from the app. Log each
+        // removal, so that the publisher notices.
         Instant before = app.history().deployments().stream()
                 .map(Deployment::at)
                 .findFirst()

@@ -18,9 +18,13 @@ import org.carrel.base.BulkInputStream;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.WriteFault;
 
-/// Reads an untrusted `tar.gz` archive. The archive may contain only regular files and directories with paths inside
-/// it. It is limited to `MAX_ENTRIES` entries and to the caller's size limit. Each limit is checked before the data
-/// that would exceed it is read.
+/// Reads an untrusted `tar.gz` archive, and enforces these rules:
+/// * Every entry is a regular file or a directory.
+/// * No path leads outside the archive.
+/// * There are at most `MAX_ENTRIES` entries.
+/// * The total size stays within the caller's limit.
+///
+/// The limits are checked before an entry's data is read.
 final class BundleArchive {
     static final int MAX_ENTRIES = 100_000;
     static final String MANIFEST = "manifest.json";

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /// Coordinates deployments on a gateway. It selects a node for the build, follows the build, and records the result.
 /// Any gateway can follow any deployment, so a deployment survives the loss of the gateway that started it.
 public final class Deployments implements AutoCloseable {
-    /// How long to wait for a builder that does not respond but is not marked as unreachable. This is longer than a
-    /// restart takes.
+    /// How long to wait for a build node that does not respond but is not marked as unreachable. The timeout is
+    /// long enough for Carrel to restart on that node.
     static final Duration BUILDER_TIMEOUT = Duration.ofSeconds(45);
 
     /// The time allowed in addition to the build timeout, for testing and distributing the release.
@@ -153,7 +153,7 @@ public final class Deployments implements AutoCloseable {
                 .orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
         Deployment now = currentState(app, deployment).orElse(deployment);
         if (!now.runs()) {
-            // The result may still be on its way to other gateways, and the client's next request can go to any.
+            // The client's next request can go to any gateway, so wait until the other gateways have the result.
             if (isClient) parts.shared().store().awaitReplication();
             List<String> all = logOf(now);
             String last = summaryLine(known, now);
@@ -163,7 +163,7 @@ public final class Deployments implements AutoCloseable {
         return new Publishing.Task(known, now, lines, first + lines.size());
     }
 
-    /// Queries the builder, and records the result if the build has ended.
+    /// Asks the build node for the build's status. If the build has ended, records the result.
     /// @return the log lines of a running build
     private List<String> pollBuilder(
             PublishedApp app, Deployment deployment, int first, Duration wait, boolean isClient)
@@ -186,8 +186,11 @@ public final class Deployments implements AutoCloseable {
         return status.map(PublishService.BuildStatus::lines).orElse(List.of());
     }
 
-    /// Returns whether to give up on an unresponsive builder. Before the overall deadline, only the client's own
-    /// request gives up, because another gateway may reach the builder and report success to the client.
+    /// Returns whether to give up on a build node that does not respond.
+    ///
+    /// After the deployment's deadline, any caller gives up. Before the deadline, only a request from the
+    /// publishing client may give up. Otherwise, this gateway could record a failure while another gateway reaches
+    /// the build node and reports success to the client.
     private boolean shouldGiveUp(Deployment deployment, NodeName builder, boolean isClient) {
         Instant now = parts.time().instant();
         Instant since = unresponsiveSince.computeIfAbsent(deployment.id(), _ -> now);

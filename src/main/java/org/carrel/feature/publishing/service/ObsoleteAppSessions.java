@@ -8,8 +8,8 @@ import org.carrel.domain.session.TrialSessionKeys;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.session.Sessions;
 
-/// Stops this node's sessions of published apps that were deleted or have moved to another address. Access to a session
-/// depends on its app's address, which may now belong to another app.
+/// Stops this node's sessions of a published app when the app is deleted or moves to another address. Carrel checks
+/// access to a session by the app's address. If another app took over that address, the wrong permissions would apply.
 /// @param views the views that contain only this node's sessions
 /// @param sessions the operations on this node's sessions
 public record ObsoleteAppSessions(PublishedCatalog catalog, Views views, Sessions sessions)

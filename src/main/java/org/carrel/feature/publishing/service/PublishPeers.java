@@ -19,8 +19,8 @@ import org.carrel.feature.publishing.model.Digest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Provides access to the publishing services of the cluster's nodes. Published apps are served before the node has
-/// joined its cluster, so no nodes are available until `join` is called.
+/// Provides access to the [PublishService] of each node in the cluster. This object is created before this node joins
+/// its cluster, because published apps are already served at that stage. No node is available until `join` is called.
 public final class PublishPeers {
     private static final Duration ADDRESS_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -47,7 +47,8 @@ public final class PublishPeers {
         return nodes.at(name).api(PublishService.class);
     }
 
-    /// Returns whether the node's peer address is still unknown, which is the case briefly after either node joins.
+    /// Returns whether the named node's peer address is still unknown. The address is unknown for a short time
+    /// after this node or the named node joins the cluster.
     private boolean isAddressUnknown(NodeName name) {
         OtherNode node = view().others().get(name);
         return node != null && node.hint().isEmpty() && node.state() != OtherNode.State.UNREACHABLE;
@@ -66,7 +67,7 @@ public final class PublishPeers {
         return node != null && node.state() == OtherNode.State.UNREACHABLE;
     }
 
-    /// Downloads an archive from any node that has it, unless it is already stored locally.
+    /// If this node lacks the archive, downloads the archive from any node that has it.
     void fetch(Digest digest, ArchiveStore into) throws IOException, InterruptedException {
         String reason = "no reachable server has the files";
         for (OtherNode node : reachableNodes()) {

@@ -12,22 +12,23 @@ import org.carrel.feature.publishing.model.Release;
 /// One node's operations for building and distributing published apps, called locally or over a peer connection. Every
 /// method may block.
 public interface PublishService {
-    /// The maximum size of a piece.
+    /// The maximum number of archive bytes that one call to `piece` returns.
     int MAX_PIECE_BYTES = 1 << 20;
     /// The maximum time that a call waits for a build's progress or for a release.
     Duration MAX_WAIT = Duration.ofSeconds(5);
 
-    /// Starts building the deployment's version. The builder reports the result only on request and does not store
-    /// it, because only gateways may write the records of published apps.
-    /// @return the reason why this node cannot build the version and what to do, or empty if the build started
+    /// Starts building the deployment's version. Only gateways may write the records of published apps, so the
+    /// build node does not record the result. A gateway must fetch the result with `status`.
+    /// @return empty if the build started. Otherwise, a message that says why this node cannot build the version
+    ///     and what to do
     Optional<String> build(PublishedApp app, Deployment deployment) throws IOException, InterruptedException;
 
     /// @param first the first log line to return, starting at 0
-    /// @return the status, or empty if the node does not know the build because it was restarted
+    /// @return the build's status, or empty if the node has restarted and no longer knows the build
     Optional<BuildStatus> status(String deployment, int first, Duration wait) throws IOException, InterruptedException;
 
-    /// Returns a piece of an archive. The result is a zero-length array at the end of the archive, or empty if the
-    /// node does not have the archive.
+    /// Returns up to `MAX_PIECE_BYTES` of an archive, starting at `offset`. At the end of the archive, the array
+    /// has length zero. If the node lacks the archive, the `Optional` is empty.
     Optional<byte[]> piece(Digest archive, long offset) throws IOException, InterruptedException;
 
     /// Makes the node download a release from the other nodes, and waits briefly for the download.

@@ -28,8 +28,8 @@ import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Variables;
 
-/// The published apps in the replicated store. Only gateways write them. Agents read whole records, because they need
-/// the variables to run an app and the permissions to admit its users.
+/// The records of published apps in the replicated store. Only gateways write the records. Agents read them in full: an
+/// agent needs an app's variables to run the app, and its permissions to admit users.
 public final class PublishedAppStore implements AlertSource {
     /// The maximum number of records, including those of deleted apps.
     private static final int MAX_RECORDS = 50_000;
@@ -45,8 +45,8 @@ public final class PublishedAppStore implements AlertSource {
     private final AccountNames names;
     /// Each app's previous variables by GUID, used to detect when a secret is replaced or removed.
     private final Map<String, Variables> lastVariables = new ConcurrentHashMap<>();
-    /// Whether the store's file may still contain replaced secrets. It starts as true, because they may date from
-    /// an earlier run.
+    /// Whether the store's file may still contain secrets that were replaced. Initially true, because an earlier
+    /// Carrel process may have left such secrets in the file.
     private final AtomicBoolean hasOldSecrets = new AtomicBoolean(true);
     private volatile long position;
     private volatile Snapshot snapshot = Snapshot.NONE;
@@ -71,12 +71,12 @@ public final class PublishedAppStore implements AlertSource {
         notifyAll();
     }
 
-    /// Increases with every change of a record.
+    /// Returns a counter that increases whenever an app's record changes.
     long position() {
         return position;
     }
 
-    /// Returns when there is a change after this position, or after the timeout.
+    /// Waits until the change counter `position()` exceeds `after`, or until the timeout expires.
     synchronized void awaitAfter(long after, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         for (long left = timeout.toNanos(); left > 0 && position <= after; left = deadline - System.nanoTime())
@@ -170,15 +170,15 @@ public final class PublishedAppStore implements AlertSource {
         records.awaitReplication();
     }
 
-    /// Saves resolved conflicts and purges replaced secrets from the file. Call this method after changes,
-    /// including those from other nodes.
+    /// Saves the resolution of address conflicts, and purges replaced secrets from the store's file. Call this
+    /// method after a record changes, even if the change came from another node.
     public void tidy(boolean isGateway) throws IOException {
         if (isGateway) saveResolvedConflicts();
         if (hasOldSecrets.getAndSet(false) && !records.compact()) hasOldSecrets.set(true);
     }
 
-    /// Saves the resolution of address conflicts. Otherwise, an app that had to move would return to its old
-    /// address when the other app is deleted.
+    /// Saves the new address of each app that lost an address conflict. Otherwise, the losing app would return to
+    /// its old address when the winning app is deleted.
     private void saveResolvedConflicts() throws WriteRefused {
         Map<String, AppAddress> moved =
                 AppAddress.resolveConflicts(List.copyOf(records.all().values()));

@@ -61,8 +61,8 @@ public record PublishedApps(
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /// The conditions under which this node accepts apps.
-    /// @param isGateway whether other nodes accept this node's changes
-    /// @param pathMode whether all sessions share the portal's origin
+    /// @param isGateway whether this node is a gateway. Other nodes accept changes to apps only from gateways
+    /// @param pathMode whether all sessions share the portal's web origin
     public record Policy(PublishingRules rules, BooleanSupplier isGateway, boolean pathMode) {}
 
     @Override
@@ -127,8 +127,8 @@ public record PublishedApps(
         return app;
     }
 
-    /// Returns the app if the user is an owner. Anyone who can change its code or variables can also read its
-    /// existing secrets.
+    /// Returns the app if the user is one of its owners. Changes to code or variables require ownership, because
+    /// such a change can reveal the app's existing secrets.
     private PublishedApp findOwned(Actor actor, String name) throws PublishRefusal {
         PublishedApp app = findChangeable(actor, name);
         if (app.owners().contains(actor.who().user())) return app;
@@ -333,7 +333,7 @@ public record PublishedApps(
         return deployment;
     }
 
-    /// Finds a new address for an app whose address now belongs to an app in the settings.
+    /// Finds a new address for a published app after an app in the settings file has taken its address.
     private AppId freeAddress(PublishedApp app) {
         Set<AppId> taken = catalog.takenNames(app.guid(), app.publisher());
         return AppNames.of(app.names().name(), app.names().title(), taken).app();

@@ -40,12 +40,16 @@ import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.session.access.PathModeRule;
 
-/// An app catalog that adds the live versions of published apps to the apps from the settings. If both have an app with
-/// the same name, the settings take precedence. Special session names select other versions: a name such as `version-3`
-/// selects an owner's preview, and a trial name selects a release that is being tested.
+/// An app catalog that combines the apps from the settings file with the published apps. If two apps have the same
+/// name, the app from the settings file wins.
 ///
-/// A problem that prevents a published app from running on this node is reported only for a session that would start
-/// here, because another node may be able to run the app.
+/// The session name selects the version of a published app:
+/// * A name such as `version-3` selects an owner's preview.
+/// * A name from `TrialSessionKeys` selects a release that a build is testing.
+/// * Any other name selects the live version.
+///
+/// If this node cannot run a published app, another node may still be able to. The catalog therefore reports such a
+/// problem only for sessions that would start on this node.
 public final class PublishedCatalog extends ForwardingAppCatalog implements PathModeRule {
     private static final Pattern PREVIEW = Pattern.compile(AppVersion.PREVIEW_PREFIX + "[0-9]+");
 
@@ -55,7 +59,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     private volatile Names names = new Names(Set.of(), index, Set.of());
 
     /// @param groups returns a user's current groups without blocking
-    /// @param pathMode whether all sessions share the portal's origin
+    /// @param pathMode whether all sessions share the portal's web origin
     public record Parts(
             AppCatalog ofSettings,
             PublishedAppStore store,
@@ -102,7 +106,9 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         return app.history().live().or(() -> app.history().built().findFirst()).flatMap(AppVersion::release);
     }
 
-    /// Placement knows only an app's default version, so that version also determines whether previews use storage.
+    /// Returns the app definition for a release. Whether the sessions use the app's storage depends on
+    /// `defaultRelease`, even for a preview of another release. The reason is that the scheduler knows only the
+    /// default release when it selects a node.
     private App app(PublishedApp app, Release release) {
         Hosting hosting = Hosting.of(defaultRelease(app).orElse(release).runtime());
         return app(app, release, hosting.storage());
@@ -148,8 +154,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
                 || machines().stream().anyMatch(it -> it.id().equals(id));
     }
 
-    /// Returns the names that this app cannot use. They include other users' deleted apps, so that old links never
-    /// lead to a different app.
+    /// Returns the addresses that the given app cannot use. The addresses of other users' deleted apps stay taken,
+    /// so that old links never lead to a different app.
     Set<AppId> takenNames(String guid, UserId publisher) {
         Set<AppId> taken = new HashSet<>(ofSettings());
         index().claims().forEach((id, app) -> {
@@ -163,8 +169,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         return claim(app.app()).filter(it -> it.guid().equals(app.guid())).isPresent();
     }
 
-    /// Returns the app that a session runs, even if the app was deleted or has moved. Sessions started by an
-    /// earlier version have no GUID, and are matched by address.
+    /// Returns the app that a session runs, even if the app was deleted or has moved. If an earlier Carrel version
+    /// started the session, the session has no app GUID, and the app is found by its address.
     Optional<PublishedApp> appOf(Session session) {
         if (session.publishedApp().isPresent())
             return parts.store().findIncludingDeleted(session.publishedApp().get());
@@ -241,15 +247,16 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         return find(key.app()).map(entry -> new Entry(entry.app(), Optional.of(reason)));
     }
 
-    /// Returns a session key that runs a release that is not in the store yet. The key is valid until
-    /// `unregisterTrial` is called.
+    /// Registers a new release for a test start, before the app's record lists the release. Returns the key of the
+    /// test session. The key is valid until `unregisterTrial` is called.
     SessionKey registerTrial(PublishedApp app, Deployment deployment, Release release) {
         SessionKey key = TrialSessionKeys.of(deployment.by(), app.app(), deployment.id());
         trials.put(key, new Trial(app, release));
         return key;
     }
 
-    /// A trial runs on the node that has built the version, so it cannot use the app's storage.
+    /// Returns empty for the test session of a new release. That session must run on the build node, but the app's
+    /// storage may be on another node.
     @Override
     public Optional<Owner> storageOf(SessionKey key) {
         return trials.containsKey(key) ? Optional.empty() : super.storageOf(key);
@@ -284,7 +291,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     @Override
     public Optional<LogReaders> logReaders(Session session) {
         if (session.publishedApp().isEmpty() && claim(session.app()).isEmpty()) return Optional.empty();
-        // Without a GUID, the session could be of either app that was published at a contested address.
+        // If two apps were published at the same address, a session without a GUID could belong to either app.
         boolean isAmbiguous = session.publishedApp().isEmpty() && parts.store().isContested(session.app());
         return Optional.of(appOf(session)
                 .filter(_ -> !isAmbiguous)

@@ -18,7 +18,7 @@ import org.carrel.feature.publishing.model.PublishedApp;
 /// The operations on published apps, shared by all APIs. They check permissions and write the audit log. When a call
 /// returns, its change is on this node's disk and has been replicated to the responding nodes. Every method may block.
 public interface Publishing {
-    /// @param who the user, whom the caller has authenticated with the scope that its API requires
+    /// @param who the user. The calling API must already have authenticated the user and checked the token's scope
     /// @param head the request, for the audit log
     record Actor(Principal who, RequestHead head) {}
 
@@ -35,19 +35,19 @@ public interface Publishing {
     /// Returns the maximum size of a bundle.
     long maxBundleBytes();
 
-    /// Returns whether sessions share the portal's origin, in which case only trusted apps are available to their
-    /// audience.
+    /// Returns whether sessions share the portal's web origin. In this mode, an app's audience can open the app
+    /// only if an administrator has marked it as trusted.
     boolean isPathMode();
 
-    /// Returns the apps that the user owns, oldest first. With the scope `admin`, returns all apps.
+    /// Returns the apps that the user owns, oldest first. If the user has the scope `admin`, returns all apps.
     List<PublishedApp> managed(Principal who);
 
     /// @param name the app's GUID, numeric ID or catalog name
     /// @throws PublishRefusal with status 404, if the app is not among those that `managed` returns
     PublishedApp find(Principal who, String name) throws PublishRefusal;
 
-    /// Finds an app without checking permissions. This is used to redirect to the app's URL, where its audience is
-    /// checked.
+    /// Finds an app without checking permissions. Callers use the result only to redirect to the app's URL. The
+    /// request to that URL then checks the user's access.
     Optional<PublishedApp> byGuid(String guid);
 
     /// Creates an app. The name and the title may be empty.
@@ -69,9 +69,10 @@ public interface Publishing {
     PublishedApp setVariables(Actor actor, String app, Map<String, Optional<SecretValue>> changes)
             throws PublishRefusal, InterruptedException;
 
-    /// Applies the difference between the permissions of `seen` and `wanted`, so that other users' concurrent
-    /// changes are kept.
-    /// @param seen the state of the app on which the user based the change
+    /// Changes an app's permissions. Only the user's own edits are applied, so concurrent changes by other users
+    /// are kept.
+    /// @param seen the app as the user saw it before editing
+    /// @param wanted the permissions that the user submitted
     PublishedApp permit(Actor actor, PublishedApp seen, Permissions wanted) throws PublishRefusal, InterruptedException;
 
     /// Marks an app as trusted or untrusted. Only administrators may do this.
@@ -80,8 +81,9 @@ public interface Publishing {
     /// Deletes an app with its versions and variables, and stops its sessions.
     void delete(Actor actor, String app) throws PublishRefusal, InterruptedException;
 
-    /// Validates a bundle and stores it as the next version, without building it.
-    /// @param bundle a `tar.gz` archive with a `manifest.json`, which is not read if the user may not upload
+    /// Validates a bundle and stores it as the app's next version, without building it.
+    /// @param bundle a `tar.gz` archive that contains `manifest.json`. If the user may not upload, the stream is
+    ///     not read
     /// @throws IOException if the bundle cannot be read completely
     AppVersion upload(Actor actor, String app, InputStream bundle)
             throws PublishRefusal, IOException, InterruptedException;
@@ -92,13 +94,13 @@ public interface Publishing {
     Deployment deploy(Actor actor, String app, OptionalInt version, boolean activates)
             throws PublishRefusal, InterruptedException;
 
-    /// Returns a deployment's progress to the publishing client. If the builder stops responding, the deployment is
-    /// abandoned, so that the client gets a final result.
+    /// Returns a deployment's progress to the publishing client. If the build node stops responding, this method
+    /// abandons the deployment, so that the client gets a final result.
     /// @param first the first log line to return, starting at 0
-    /// @param wait how long to wait for that line or for the end, at most 5 seconds
+    /// @param wait how long to wait until that line appears or the deployment ends, at most 5 seconds
     Task await(Principal who, String deployment, int first, Duration wait) throws PublishRefusal, InterruptedException;
 
     /// Returns a deployment's progress to an observer. Unlike `await`, this method does not abandon the deployment
-    /// if the builder stops responding.
+    /// when the build node stops responding.
     Task watch(Principal who, String deployment, int first, Duration wait) throws PublishRefusal, InterruptedException;
 }

@@ -20,7 +20,7 @@ import org.carrel.feature.publishing.model.Release;
 
 /// The calls between nodes that build published apps and transfer their files.
 public final class PublishingCalls {
-    /// replaced by `START_BUILD`
+    /// The call with which earlier Carrel versions start a build. `START_BUILD` replaces it.
     public static final NodeCall<LegacyApp.Build, BuildResponse> BUILD = new NodeCall<>(
             "/v1/published/build",
             GATEWAYS,

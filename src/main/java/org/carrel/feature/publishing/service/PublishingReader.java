@@ -16,7 +16,7 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.PublishingRules;
 
-/// Reads the section `publishing`.
+/// Reads the `publishing` section of the settings file.
 public final class PublishingReader {
     public static final SettingsSection<PublishingRules> SECTION =
             new SettingsSection<>(

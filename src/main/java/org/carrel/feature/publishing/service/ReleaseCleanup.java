@@ -18,8 +18,8 @@ import org.carrel.feature.publishing.model.Digest;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 
-/// Deletes the files that no stored version refers to and no session uses. Recent files are kept, because a running
-/// build or upload may be about to refer to them.
+/// Deletes the files of published apps once no stored version and no session needs them. Recent files are kept, because
+/// they may belong to a build or an upload that is still running.
 /// @param used the app directories that this node's sessions use
 public record ReleaseCleanup(
         PublishedAppStore store,
@@ -28,10 +28,10 @@ public record ReleaseCleanup(
         Supplier<Set<Path>> used,
         InstantSource time) {
 
-    /// The minimum age of files to delete, which is longer than any build takes.
+    /// The age that an unused file must reach before it is deleted. No build takes this long.
     static final Duration MIN_AGE = Duration.ofDays(2);
-    /// How long a cached package is kept after its last use, so that fixing a failed deployment does not require
-    /// compiling everything again.
+    /// How long a cached package is kept after its last use. A publisher who fixes a failed deployment within this
+    /// time need not compile the packages again.
     static final Duration CACHE_RETENTION = Duration.ofDays(30);
 
     void run() throws IOException {

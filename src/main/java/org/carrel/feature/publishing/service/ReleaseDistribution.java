@@ -12,9 +12,11 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.model.Release;
 
-/// Makes the other nodes download a new release before it is used, so that the release survives the loss of its
-/// builder. Once one node has the release, the remaining nodes get only `STRAGGLER_TIMEOUT` more time, and then
-/// continue in the background.
+/// Makes the other nodes download a new release before sessions use it. The release then survives the loss of the node
+/// that built it.
+///
+/// After the first node finishes its download, this class waits at most `STRAGGLER_TIMEOUT` for the rest. Slower
+/// downloads continue in the background.
 record ReleaseDistribution(PublishPeers others, InstantSource time) {
     private static final Duration STRAGGLER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofMinutes(10);

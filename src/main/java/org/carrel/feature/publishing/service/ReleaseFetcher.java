@@ -27,8 +27,8 @@ import org.carrel.feature.publishing.model.VersionHistory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Downloads the archives of all built versions to this node, so that the loss of any node loses no release. The
-/// versions that are likely to be started are also unpacked. Failed downloads are retried.
+/// Downloads the archives of all built app versions to this node, so that every release survives the loss of any node.
+/// Also unpacks the versions that users are likely to start. Failed downloads are retried.
 public final class ReleaseFetcher implements AlertSource, AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
     private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);

@@ -36,7 +36,7 @@ public final class ReleaseFiles {
     private final ArchiveStore archives;
     private final InstantSource time;
 
-    /// Opens the directory and deletes the temporary files of an earlier process.
+    /// Opens the directory and deletes any temporary files that an earlier Carrel process left behind.
     public ReleaseFiles(Path directory, ArchiveStore archives, InstantSource time) throws IOException {
         this.directory = directory;
         this.archives = archives;
@@ -134,9 +134,10 @@ public final class ReleaseFiles {
                 passing.resolve(UUID.randomUUID().toString()));
     }
 
-    /// Creates an empty file to which a build job, running as another user, writes its result. Any user who knows
-    /// the path can write the file, but only Carrel can read it. The caller must pass the file to `storeOutput` or
-    /// `discardOutput`.
+    /// Creates an empty file for the result of a build job. The job runs as another system user, so any user who
+    /// knows the path can write the file. Only Carrel can read it.
+    ///
+    /// The caller must later pass the file to `storeOutput` or `discardOutput`.
     public Path createOutputFile() throws IOException {
         Path outputFile = Files.createFile(createTemporaryDirectory().resolve("outlet"));
         WriteFault.ensurePermissions(outputFile, "rw--w--w-");
@@ -164,7 +165,6 @@ public final class ReleaseFiles {
         return archive;
     }
 
-    /// Reads the digest from a cache entry.
     static Optional<Digest> readCacheEntry(Path entry) throws IOException {
         try {
             return Optional.of(Files.readString(entry))

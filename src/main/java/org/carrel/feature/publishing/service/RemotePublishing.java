@@ -15,7 +15,7 @@ import org.carrel.feature.publishing.model.Release;
 public record RemotePublishing(RemoteNode node) implements PublishService {
     /// The time allowed for a response, in addition to any waiting time that the call itself specifies.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /// This timeout is long because the disk or the network may be slow.
+    /// The timeout for fetching one piece of an archive. It allows for a slow disk or network.
     private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(30);
 
     @Override

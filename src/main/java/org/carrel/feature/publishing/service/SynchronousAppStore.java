@@ -10,13 +10,13 @@ import org.carrel.cluster.store.WriteRefused;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.PublishedApp;
 
-/// Wraps the store of published apps for a gateway's requests, so that each change returns only after it has been
-/// replicated.
+/// Wraps [PublishedAppStore] for the requests that a gateway handles. A method that changes an app returns only after
+/// the change has been replicated.
 public record SynchronousAppStore(PublishedAppStore store, PublishPeers others) {
     private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(2);
 
-    /// Retries a lookup briefly, because the item that a client refers to may not have been replicated from another
-    /// gateway yet.
+    /// Retries a lookup briefly until it finds a result. A client may have just created the app, version or
+    /// deployment through another gateway, and that change may not have reached this node yet.
     <T> Optional<T> awaitPresent(Supplier<Optional<T>> lookup) {
         long until = System.nanoTime() + REPLICATION_TIMEOUT.toNanos();
         while (true) {

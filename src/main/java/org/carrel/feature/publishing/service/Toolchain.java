@@ -11,14 +11,15 @@ import org.carrel.feature.publishing.model.InstalledPackage;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Requirements;
 
-/// Contains everything about building and running published apps that is specific to R, Python or a framework.
+/// Builds published apps and provides the commands that run them. All logic that is specific to R, Python or a
+/// framework is behind this interface.
 public interface Toolchain {
     /// @param manifest the content of a bundle's `manifest.json`
     /// @throws PublishRefusal if the manifest is invalid, so that no node could build the bundle
     Requirements inspect(byte[] manifest) throws PublishRefusal;
 
-    /// Returns the reason why this node cannot meet the requirements, including what it has installed instead. The
-    /// call may block briefly.
+    /// Checks whether this node meets the requirements. If not, returns a message that gives the reason and lists
+    /// the installed versions. The call may block briefly.
     Optional<String> buildProblem(Requirements requirements) throws InterruptedException;
 
     /// Installs a bundle's dependencies, and renders the bundle if it is a document. The publisher's code runs as
@@ -26,8 +27,8 @@ public interface Toolchain {
     /// @throws PublishRefusal with the cause of a failure and what the publisher should do
     Release build(BuildContext context) throws PublishRefusal, IOException, InterruptedException;
 
-    /// Returns the reason why a release, which another node may have built, cannot run on this node. The call may
-    /// block briefly.
+    /// Returns the reason why the release cannot run on this node, or empty if it can. Another node may have built
+    /// the release. The call may block briefly.
     Optional<String> runProblem(Release release, List<InstalledPackage> packages) throws InterruptedException;
 
     /// Returns the command that starts a session of the release. The call is fast, and the files need not exist

@@ -25,8 +25,8 @@ import org.carrel.session.Progress;
 import org.carrel.session.Sessions;
 import org.carrel.session.StartResult;
 
-/// Tests a new release by starting it once like any other session. A release that does not respond is never offered to
-/// users.
+/// Tests a new release by starting one ordinary session of it, called a trial session. If that session does not
+/// respond, the release is never offered to users.
 /// @param agent this node's agent
 /// @param sessions the operations on this node's sessions
 public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions sessions, InstantSource time) {
@@ -40,8 +40,8 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
     private static final Pattern BYTE_ORDER_MARK =
             Pattern.compile("([^/\\s]+):1:1: unexpected input\\n1: (\uFEFF|<U\\+FEFF>)");
 
-    /// The error prefix that names the call in which Shiny runs `app.R`. That call is not part of the publisher's
-    /// code.
+    /// The prefix of errors in `app.R`. The prefix names an internal call of Shiny, which is not part of the
+    /// publisher's code.
     private static final String IN_SHINYS_WRAPPER = "Error in ..stacktraceon..({ :";
 
     /// Starts a session on this node only.
@@ -49,7 +49,7 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
         StartResult start(SessionKey key, RequestId requestId) throws InterruptedException;
     }
 
-    /// Stops the trial sessions of builds that an earlier process did not finish.
+    /// Stops the trial sessions that remain from the unfinished builds of an earlier Carrel process.
     /// @param view a view of only this node, taken before any build starts
     public void stopLeftoverTrials(View view) {
         for (Session session : view.sessions().values())

@@ -1,4 +1,4 @@
 package org.carrel.feature.publishing.web;
 
-/// `POST /api/v1/published/{app}/description`. An empty description removes the current one.
+/// The body of `POST /api/v1/published/{app}/description`. An empty string removes the app's description.
 public record PublishedDescriptionRequest(String description) {}

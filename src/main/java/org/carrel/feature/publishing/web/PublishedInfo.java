@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /// The details of a published app, as shown to its owners and administrators. Fields that also exist in
 /// `PublishedSummary` have the same meaning.
 /// @param publisher the user who created the app
-/// @param former the number of the previous live version
-/// @param offered whether the catalog lists the app as `app`, which requires a built version and an address that no
+/// @param former the version number of the previously live version
+/// @param offered whether the catalog lists the app. To be listed, the app needs a built version and an address that no
 ///     other app uses
 /// @param variables the names of the app's environment variables; their values are never returned
-/// @param trusted whether an administrator allows the app to share the portal's origin
+/// @param trusted whether an administrator allows the app to share the portal's web origin
 /// @param versions the versions, newest first
 /// @param deployments the deployments, newest first
 @JsonInclude(JsonInclude.Include.NON_NULL)

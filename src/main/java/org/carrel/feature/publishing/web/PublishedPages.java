@@ -49,9 +49,9 @@ public record PublishedPages(
         }
     }
 
-    /// The data for `publishedapp.html` at `/published/<guid>`, which the app's owners and administrators can open.
-    /// See also `PublishedListFacts`.
-    /// @param pathMode whether sessions are served in path mode rather than on their own origins
+    /// The data for `publishedapp.html` at `/published/<guid>`. The app's owners and administrators can open that
+    /// page. See also `PublishedListFacts`.
+    /// @param pathMode whether sessions are served under the portal's host name instead of their own host names
     record PublishedAppFacts(
             String title,
             Me me,

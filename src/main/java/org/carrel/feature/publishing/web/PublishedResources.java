@@ -42,7 +42,7 @@ public record PublishedResources(
         PublishedMapper mapper,
         Predicate<UserId> canSignIn,
         Supplier<List<Principal>> allUsers) {
-    /// Manages the apps that users have published.
+    /// The root path of the REST endpoints for published apps.
     public static final String PUBLISHED = ApiProtocol.ROOT + "/published";
 
     private static final String APP_PATH = PUBLISHED + "/{app}";
@@ -284,8 +284,8 @@ public record PublishedResources(
         return answer(publishing.permit(caller(call), app, next));
     }
 
-    /// Resolves user names and rejects unknown users. Users who are already in the list are always accepted, so
-    /// that a removed user does not block other changes.
+    /// Resolves user names and rejects unknown users. The users in `old` are always accepted. Otherwise, one user
+    /// who was removed from Carrel would block every other change to the list.
     private Set<UserId> resolveUsers(@Nullable List<String> names, Set<UserId> old) {
         if (names == null) return old;
         Predicate<UserId> known = canSignIn.or(old::contains);

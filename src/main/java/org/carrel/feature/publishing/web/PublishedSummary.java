@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// @param app the app's ID in the catalog
 /// @param name the name that the publishing client uses; may be empty
 /// @param title the display title
-/// @param url the start URL, relative to the portal's root
-/// @param live the number of the version that new sessions use
+/// @param url the URL that starts the app, relative to the portal's root
+/// @param live the version number that new sessions use
 /// @param building whether a version is being built
-/// @param changed the time of the last deployment or, if there is none, the creation time
-/// @param heldBack whether path mode blocks some of the app's owners or users until an administrator marks the app as
-///     trusted
+/// @param changed the time of the last deployment, or the creation time if the app was never deployed
+/// @param heldBack whether some of the app's owners or users cannot open it until an administrator marks it as trusted.
+///     This happens only in path mode
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedSummary(
         String guid,

@@ -31,10 +31,12 @@ public record ResourceConsumption(long cpuMillis, long memoryMibSeconds, long mo
                 cpu, memory, money + prices.cost(cpu, memory) - prices.cost(cpuMillis, memoryMibSeconds));
     }
 
-    /// Returns the consumption during part of a period of length `whole`, assuming a constant rate. Adjacent parts
-    /// add up to the exact total, because each part is the difference of two rounded cumulative values.
-    /// @param from the start of the part, from 0 to `whole`
-    /// @param until the end of the part, from `from` to `whole`
+    /// Returns the consumption during part of a period, assuming a constant rate. The method rounds the cumulative
+    /// consumption at `from` and at `until`, and then subtracts. Rounding errors thus cancel out, and adjacent
+    /// parts add up to the exact total.
+    /// @param from the start of the part, between 0 and `whole`
+    /// @param until the end of the part, between `from` and `whole`
+    /// @param whole the length of the period
     public ResourceConsumption part(long from, long until, long whole) {
         if (from == 0 && until == whole) return this;
         return new ResourceConsumption(

@@ -7,8 +7,8 @@ import java.util.Map;
 
 /// The totals of a set of usage periods.
 /// @param millis the time in each usage category; categories without any time are omitted
-/// @param starts the number of starts that users waited for: sessions that were not warm, and cloud instances assigned
-///     to a user
+/// @param starts how often a user waited for a start. This counts each session that was not a warm session, and each
+///     assignment of a cloud instance to a user
 /// @param waitedMillis the time that users spent waiting in the queue and during startup
 public record UsageSums(Map<UsageCategory, Long> millis, ResourceConsumption drawn, int starts, long waitedMillis) {
     public static final UsageSums NOTHING = new UsageSums(Map.of(), ResourceConsumption.NOTHING, 0, 0);

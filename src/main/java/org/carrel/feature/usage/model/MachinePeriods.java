@@ -35,8 +35,8 @@ public final class MachinePeriods {
 
     private MachinePeriods() {}
 
-    /// Returns the current period of a slot's instance, updated from the slot's state.
-    /// @param before the instance's latest period known to this pool manager
+    /// Returns the current usage period of the cloud instance in a slot, based on the slot's state.
+    /// @param before the instance's latest period that this pool manager knows
     /// @return empty if the slot has no running instance
     public static Optional<UsagePeriod> observe(
             Optional<UsagePeriod> before,
@@ -62,7 +62,8 @@ public final class MachinePeriods {
         Optional<UsagePeriod> same =
                 ofOwner.filter(period -> period.subject().name().equals(token.text()) && period.use() == use);
         if (same.isPresent()) return extend(same.get(), model, now);
-        // The instance reports only when this user first used it. Later periods start when they are observed.
+        // The instance reports the start time of only the user's first period. Later periods start when they are
+        // observed.
         Instant from =
                 ofOwner.isEmpty() && seen.since().isBefore(now) ? seen.since().truncatedTo(ChronoUnit.MILLIS) : now;
         return extend(start(token, from, use, owner, groups.apply(owner), model), model, now);
@@ -86,9 +87,11 @@ public final class MachinePeriods {
         return new ResourceConsumption(0, 0, Math.round(hours * model.hourCost()));
     }
 
-    /// Returns the billable, non-overlapping periods of one instance. The periods of a finished run cover exactly
-    /// the time that the engine reported. Where observations overlap, the later one wins. Unobserved time is added
-    /// to the preceding period, or counts as boot time at the start of a run.
+    /// Returns the billable, non-overlapping usage periods of one cloud instance:
+    /// * The periods of a finished run cover exactly the time that the pool engine reported.
+    /// * If two observed periods overlap, the later one wins.
+    /// * A gap at the start of a run counts as boot time.
+    /// * Any other gap extends the preceding period.
     /// @param seen the periods of this instance, observed by any number of pool managers
     /// @param runs the finished runs
     public static List<UsagePeriod> reconcile(SlotToken token, List<UsagePeriod> seen, List<FinishedRun> runs) {

@@ -55,7 +55,8 @@ public record MachineUsageRecords(List<UsagePeriod> seen, List<FinishedRun> runs
         return all;
     }
 
-    /// Returns the arrivals, merging those of a user who asked several pool managers at the same time.
+    /// Returns the users' requests for an instance, without duplicates. If several pool managers recorded
+    /// overlapping waits for the same user and pool, those records are merged into one.
     public List<PoolArrival> distinctArrivals() {
         Map<Object, PoolArrival> last = new HashMap<>();
         Set<PoolArrival> all = new LinkedHashSet<>();

@@ -9,11 +9,11 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.user.UserId;
 
 /// A ledger row that records a user's wait for an instance from a pool. The row's key consists of `pool`, `user` and
-/// `from`.
-/// @param groups the user's groups at that time
+/// `from`. Times have millisecond precision.
+/// @param groups the user's groups at the time of the wait
 /// @param type the pool's instance type
-/// @param from the time of the first request, with millisecond precision like `until`
-/// @param until when the user received an instance, or the time of the last request
+/// @param from the time of the user's first request
+/// @param until when the user received an instance. If the user received none, the time of the last request
 /// @param given whether the user received an instance
 public record PoolArrival(
         AppId pool, UserId user, Set<String> groups, String type, Instant from, Instant until, boolean given) {

@@ -26,8 +26,8 @@ public enum ReportInterval {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Returns the interval boundaries for a `UsageQuery`. If there are too many intervals, the list is cut short
-    /// but still exceeds the query's limit.
+    /// Returns the interval boundaries for a `UsageQuery`. If there are too many intervals, the list stops just
+    /// above `UsageQuery.MAX_EDGES` entries, so that the caller can still detect the excess.
     /// @param first the first day
     /// @param last the last day, inclusive; must not be before `first`
     public List<Instant> edges(LocalDate first, LocalDate last, ZoneId zone) {

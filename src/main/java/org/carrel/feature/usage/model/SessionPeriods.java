@@ -22,11 +22,11 @@ import org.carrel.domain.user.Owner.OfApp;
 import org.carrel.feature.usage.api.ResourceConsumption;
 import org.carrel.feature.usage.api.UsageCategory;
 
-/// Divides a session's lifetime, from its reservation to its end, into contiguous usage periods. A restart or a late
-/// observation can shift the boundary between two periods, but never changes the total.
+/// Divides a session's lifetime, from its reservation to its end, into contiguous usage periods.
 ///
-/// The session is observed periodically, and each period that started, ended or grew is written to the ledger. After a
-/// restart, accounting resumes from the last stored period (`AccountingState.resume`).
+/// The caller observes the session at intervals, and writes each new or changed period to the ledger. After Carrel
+/// restarts, accounting resumes from the last stored period (`AccountingState.resume`). Such a restart, or a late
+/// observation, can shift the boundary between two periods but never changes the total.
 public final class SessionPeriods {
     /// A session counts as idle after this long without user activity or computation.
     public static final Duration IDLE_AFTER = Duration.ofMinutes(5);
@@ -41,9 +41,9 @@ public final class SessionPeriods {
     }
 
     /// The accounting state of one session.
-    /// @param period the current period
-    /// @param cpuMillis the value of the session's CPU counter (see `SessionObservation`) up to which CPU time has
-    ///     been assigned to periods
+    /// @param period the current usage period
+    /// @param cpuMillis how much of the session's CPU counter has already been assigned to periods; see
+    ///     `SessionObservation`
     public record AccountingState(UsagePeriod period, long cpuMillis) {
         /// Resumes accounting from the ledger.
         /// @param written the session's latest stored period
@@ -52,9 +52,9 @@ public final class SessionPeriods {
             return new AccountingState(written, cpuMillis);
         }
 
-        /// Resets the baseline if the CPU counter has decreased. After a restart, the counter no longer
-        /// includes processes that have exited, so its first value is treated as already accounted for. A value
-        /// of 0 means that there is no measurement yet.
+        /// If the session's CPU counter has decreased, treats the new value as already accounted for. The
+        /// counter can decrease when Carrel restarts, because it then omits processes that have exited. A value
+        /// of 0 is ignored, because it means that there is no measurement yet.
         private AccountingState rebaseCpuCounter(SessionObservation observation) {
             boolean counterDecreased = observation.cpuMillis() > 0 && observation.cpuMillis() < cpuMillis;
             return counterDecreased ? new AccountingState(period, observation.cpuMillis()) : this;
@@ -70,9 +70,9 @@ public final class SessionPeriods {
     }
 
     /// Updates a session's accounting state from a new observation.
-    /// @param before empty if the ledger has no period for the session
-    /// @param observingSince when this process started observing; a session that had already ended by then is
-    ///     billed until it was last seen
+    /// @param before the previous state, or empty if the ledger has no period for the session
+    /// @param observingSince when this Carrel process started to observe sessions. If the session died before that
+    ///     time, billing ends at the session's last observation
     public Update observe(
             Optional<AccountingState> before,
             Session session,
@@ -112,8 +112,8 @@ public final class SessionPeriods {
     /// @param entries the ledger entries collected so far
     private record Sample(Session session, SessionObservation observation, Instant until, List<UsagePeriod> entries) {}
 
-    /// Returns the end time for billing. If the session ended unobserved, for example in a machine crash, the time
-    /// until the end was detected is not billed.
+    /// Returns the time at which billing for a session ends. A session can end unobserved, for example when its
+    /// machine crashes. Billing then ends at the last observation, not when Carrel detects the end.
     private static Instant billedEndTime(AccountingState accounting, Instant at, Instant observingSince) {
         boolean unseen =
                 !at.isBefore(observingSince) && accounting.period().until().isBefore(observingSince);

@@ -20,9 +20,10 @@ import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageSums;
 
-/// Sums usage periods for a query. A period that crosses an interval boundary is split in proportion to time, and time
-/// outside the queried range is ignored. The results from several ledgers can be added up if the ledgers contain
-/// different periods.
+/// Sums usage periods for each interval of a report, such as each day. If a period spans several intervals, its usage
+/// is split in proportion to time. Time outside the queried range is ignored.
+///
+/// If no period appears in more than one ledger, the results from several ledgers can be added up.
 public final class UsageAggregator {
     /// The maximum number of result lines. Further lines are combined under the name `OTHERS`.
     static final int MAX_LINES = 50_000;
@@ -67,8 +68,8 @@ public final class UsageAggregator {
         }
     }
 
-    /// Counts the waiting time, and one start if the user received an instance. Both are counted in the interval in
-    /// which the user arrived.
+    /// Adds the time that a user waited for a cloud instance. If the user received an instance, also counts one
+    /// start. Both values go to the report interval in which the wait began.
     private void add(PoolArrival arrival) {
         if (arrival.from().isBefore(query.from()) || !matchesQuery(arrival.from(), arrival.user(), arrival.pool()))
             return;

@@ -11,10 +11,11 @@ import org.carrel.feature.usage.api.ResourceConsumption;
 import org.carrel.feature.usage.api.UsageCategory;
 
 /// A ledger row: a continuous period during which a session or cloud instance had one usage category and one owner.
-/// Writing a row replaces any row with the same `subject` and `from`. The periods of one subject are contiguous.
+///
+/// The row's key consists of `subject` and `from`. The periods of one subject have no gaps. Times have millisecond
+/// precision.
 /// @param subject the session ID or instance token, 1 to 64 characters
-/// @param from the start, with millisecond precision like `until`
-/// @param until the end known so far; an ongoing period is rewritten with a later end
+/// @param until the end known so far. While the period continues, its row is replaced by one with a later end
 /// @param groups the owner's groups when the period started
 /// @param app the session's app, or the instance's pool
 /// @param place the session's node, or the instance type

@@ -67,8 +67,8 @@ final class AddressList {
         else people.add(entry(line, "", new UserProfile(RosterText.shortened(name), address, "")));
     }
 
-    /// Reports text between the addresses as skipped, because it may be a person whose address is missing or
-    /// mistyped.
+    /// Reports the text between two email addresses as a skipped entry. The text may name a person whose address is
+    /// missing or mistyped.
     private static void skipText(int line, String text, RosterBuilder people) {
         String rest = trimmed(text);
         if (rest.chars().anyMatch(Character::isLetterOrDigit))

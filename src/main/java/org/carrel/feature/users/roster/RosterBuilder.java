@@ -32,9 +32,9 @@ final class RosterBuilder {
     private final Map<UserId, Entry> firstEntries = new HashMap<>();
     private final List<Skipped> skipped = new ArrayList<>();
 
-    /// @param login the user name from the list, or `""`
-    /// @param details all cells except the groups. They distinguish people who have the same name and no login or
-    ///     address
+    /// @param login the user name from the class list, or `""`
+    /// @param details all cells of the row except the groups. If two rows have the same name but no login or email
+    ///     address, these cells show whether the rows describe the same person
     record Entry(
             int line, String login, UserProfile profile, Set<String> groups, List<String> details, List<String> notes) {
         boolean hasOnlyName() {

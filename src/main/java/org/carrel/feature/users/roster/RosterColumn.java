@@ -35,8 +35,8 @@ public enum RosterColumn {
             "usuario",
             "nombre de usuario",
             "nome utente"),
-    /// This column is read as `USER`, unless the list also has a login column. In that case, the ID is internal to
-    /// the platform.
+    /// A user ID. If the class list has no `USER` column, this column supplies the user name. Otherwise, the ID is
+    /// internal to the learning platform and is ignored.
     USER_ID("user id", "uid", "benutzer-id"),
     NUMBER(
             "student id",
@@ -102,8 +102,8 @@ public enum RosterColumn {
             "apellido",
             "apellidos",
             "cognome"),
-    /// The full name. If the list also has a column for only the first or only the last name, this column is read
-    /// as the other part.
+    /// The full name, with two exceptions. If the class list has `FIRST_NAME` but no `LAST_NAME`, this column is
+    /// read as the last name. In the reverse case, it is read as the first name.
     NAME(
             "name",
             "full name",

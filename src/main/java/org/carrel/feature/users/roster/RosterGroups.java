@@ -14,7 +14,7 @@ import org.carrel.domain.user.UserProfile;
 /// @param unusable the group names that are too long, or contain no Latin letter or digit
 record RosterGroups(Set<String> names, List<String> unusable) {
     private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9_][a-zA-Z0-9_.@-]{0,63}");
-    /// A separator within brackets is part of the name.
+    /// Matches one group name in a cell that may list several. A separator within brackets is part of the name.
     private static final Pattern ONE_GROUP = Pattern.compile("(?:\\([^()]{0,100}+\\)|\\[[^\\[\\]]{0,100}+]|[^,;|])++");
     /// Matches the placeholders that exports use for a person who is in no group.
     private static final Pattern NO_GROUP = Pattern.compile(

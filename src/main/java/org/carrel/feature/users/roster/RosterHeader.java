@@ -16,7 +16,8 @@ import org.carrel.feature.users.roster.RosterTable.Row;
 /// Maps the columns of a class list to column types.
 /// @param positions the column indexes for each type. Only `GROUPS` can have more than one index
 record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
-    /// Matches the titles of columns that contain another person's address, which must not receive the invitation.
+    /// Matches the titles of columns that hold the email address of someone other than the student, such as a
+    /// parent. The student's invitation must not go to that address.
     private static final Pattern OTHER_PERSON = Pattern.compile(
             "(?i)parent|guardian|instructor|teacher|lecturer|advis[eo]r|supervisor|tutor|eltern|dozent|betreuer|enseignant");
 
@@ -92,7 +93,8 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
 
     private static boolean containsAddresses(String title, List<String> values) {
         long addresses = values.stream().filter(MailAddress::isWellFormed).count();
-        // A login column is also used as the email column only if all its values are valid addresses.
+        // A column with a known title, such as the login, can double as the email column. In that case, all its values
+        // must be valid addresses.
         boolean enough =
                 RosterColumn.fromTitle(title).isPresent() ? addresses == values.size() : 2 * addresses >= values.size();
         return addresses > 0 && enough && !OTHER_PERSON.matcher(title).find();

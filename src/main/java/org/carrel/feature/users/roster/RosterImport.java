@@ -29,8 +29,8 @@ public final class RosterImport {
     private final Map<String, List<UserId>> usersByEmail = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     /// @param usersFile the users file, whose users an import cannot change
-    /// @param knownGroups the groups that keep their spelling. All other groups in the list are converted to lower
-    ///     case
+    /// @param knownGroups the group names that keep their spelling. All other group names in the class list are
+    ///     converted to lower case
     public RosterImport(UserService users, UserDirectory usersFile, Set<String> groupsForAll, Set<String> knownGroups) {
         this.users = users;
         this.usersFile = usersFile;
@@ -108,8 +108,8 @@ public final class RosterImport {
     private Step update(Person person, RegisteredUser user) {
         UserProfile stored = users.profiles().of(user.id());
         Set<String> groups = groupsOf(person);
-        // The invitation is mailed to the stored address. Storing the address of another person with the same name
-        // would give that person the account.
+        // The row may describe a different person with the same name. If its email address were stored, that person
+        // would receive the invitation and gain the account.
         boolean isUnverified = user.isInvited()
                 && stored.email().isEmpty()
                 && !person.profile().email().isEmpty()
@@ -132,8 +132,9 @@ public final class RosterImport {
                 + "); " + (person.derived() ? RosterBuilder.CHOOSE_NAME : "choose a different user name"));
     }
 
-    /// Returns whether the listed person differs from the existing user. Names and addresses can change, so a
-    /// mismatch counts only if nothing else identifies the person.
+    /// Returns whether the person in the class list is someone other than the existing user with the same user
+    /// name. Real names and email addresses can change. A mismatch therefore counts only if no other detail, such
+    /// as the student number, shows that the two are the same person.
     private static boolean isDifferentPerson(Person person, UserProfile stored) {
         UserProfile listed = person.profile();
         if (!listed.contradicts(stored) || sharesIdentifier(listed, stored)) return false;

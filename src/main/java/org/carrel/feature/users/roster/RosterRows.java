@@ -12,7 +12,8 @@ import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserProfile;
 import org.carrel.feature.users.roster.RosterTable.Row;
 
-/// Reads the rows of a table. Exports also have rows of totals, headings and test accounts, which are skipped.
+/// Reads the people from the rows of a class list. Skips the totals, headings and test accounts that learning platforms
+/// include in their exports.
 record RosterRows(RosterHeader header, RosterBuilder people) {
     private static final Pattern SUMMARY = Pattern.compile(
             "(?i)((grand |sub)?totals?|sum|count|(class |overall )?average|mean|median|points( possible)?|date"

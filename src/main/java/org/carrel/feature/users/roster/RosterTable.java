@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.user.MailAddress;
 
-/// A class list that has a header row. The separator is the one that yields the most known column titles.
+/// A class list that has a header row. The parser tries several field separators and picks the one that yields the most
+/// known column titles.
 /// @param above the rows before the header, such as the name of the course
 record RosterTable(List<Row> above, Row header, List<Row> body) {
     private static final List<Character> SEPARATORS = List.of(';', ',', '\t', '|');
@@ -19,8 +20,8 @@ record RosterTable(List<Row> above, Row header, List<Row> body) {
 
     /// A row that is not blank.
     /// @param line the line number in the file, starting at 1
-    /// @param mayHideRows whether a quoted cell contains both line breaks and separators, which suggests that two
-    ///     stray quotes enclose other rows
+    /// @param mayHideRows whether a quoted cell contains both line breaks and separators. Such a cell may really be
+    ///     several rows between two stray quotes
     record Row(int line, List<String> cells, boolean mayHideRows) {
         String cell(int column) {
             return column < cells.size() ? cells.get(column) : "";

@@ -14,9 +14,9 @@ import org.carrel.feature.users.roster.Roster.UnreadableException;
 record RosterText(String text, String guessedEncoding) {
     private static final Charset WESTERN = Charset.forName("windows-1252");
     private static final char BYTE_ORDER_MARK = '\uFEFF';
-    /// Matches sequences that do not occur in Western European languages: symbols within words, capitals after
-    /// lower-case letters, and four accented letters in a row. They indicate a Greek, Polish, Cyrillic, old Mac or
-    /// DOS encoding, for which Windows-1252 would produce wrong names.
+    /// Matches text that was wrongly decoded as Windows-1252. The signs are a symbol within a word, a capital after
+    /// a lower-case letter, or four accented letters in a row. Western European languages have no such sequences.
+    /// They indicate a Greek, Polish, Cyrillic, old Mac or DOS encoding.
     private static final Pattern GARBLED = Pattern.compile(
             "\\p{L}[^\\p{ASCII}\\p{L}\\u00A0\\u00AD\\u00B7\\u2013\\u2014\\u2019]\\p{L}|\\p{Ll}[\\u0160\\u0152\\u017D\\u0178]|\\p{L}[\\u0160\\u0152\\u017D\\u0178]\\p{Ll}"
                     + "|[\\u00A3\\u00A5\\u00A6\\u00AF\\u00B3\\u00B9\\u00BC\\u00BE]\\p{L}|[\\p{L}&&[^\\p{ASCII}]]{4}|\\uFFFD");

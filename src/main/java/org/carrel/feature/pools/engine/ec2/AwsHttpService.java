@@ -5,8 +5,8 @@ import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
-/// Makes all of the SDK's HTTP clients trust the machine's certificate authorities. This includes the client that the
-/// SDK creates by itself to assume a role.
+/// Makes all HTTP clients of the AWS SDK trust this node's certificate authorities. This includes the client that the
+/// SDK creates internally to assume an IAM role.
 public final class AwsHttpService implements SdkHttpService {
     static void install() {
         System.getProperties()

@@ -62,8 +62,8 @@ public final class Ec2Engine implements MachineEngine {
     /// The maximum number of result pages, which allows for 1000 machines plus those that terminated within the
     /// last hour.
     private static final int MAX_PAGES = 20;
-    /// The metadata hop limit for containers, which are one hop further away than the host. Source: EC2 user guide,
-    /// "Configure the Instance Metadata Service options".
+    /// The hop limit that lets containers reach the EC2 metadata service. A container needs one more network hop
+    /// than its host. Source: EC2 user guide, "Configure the Instance Metadata Service options".
     private static final int HOPS_TO_CONTAINERS = 2;
 
     private final MachineTemplate template;
@@ -89,8 +89,8 @@ public final class Ec2Engine implements MachineEngine {
         this.client = builder.build();
     }
 
-    /// Signs a launch request with the time at which the launch was decided. EC2 then rejects the request if it is
-    /// delayed by more than a few minutes.
+    /// Dates the signature of a launch request to the time when the launch was decided. If the request arrives more
+    /// than a few minutes after that time, EC2 rejects it.
     private List<AuthSchemeOption> signing(Ec2AuthSchemeParams parameters) {
         List<AuthSchemeOption> defaults =
                 Ec2AuthSchemeProvider.defaultProvider().resolveAuthScheme(parameters);
@@ -137,8 +137,9 @@ public final class Ec2Engine implements MachineEngine {
         return Optional.ofNullable(instance.clientToken()).flatMap(SlotToken::parse);
     }
 
-    /// Derives a stable token from the ID of an inherited instance. The token uses round 0 (in 1970), which no
-    /// launch uses, and a number above those of all slots.
+    /// Derives a stable token from the ID of an instance that the legacy pool service launched. The token cannot
+    /// match a Carrel launch. Its generation uses round 0, which was in 1970, and a sequence number higher than any
+    /// slot reaches.
     private SlotToken inheritedToken(String id) {
         Generation number = new Generation(0, (id.hashCode() & 0x7ffffffe | 1 << 10) + 1);
         return new SlotToken(template.pool(), SlotToken.MAX_SLOTS, number);
@@ -149,8 +150,9 @@ public final class Ec2Engine implements MachineEngine {
         return ec2Listing.of(token, instance);
     }
 
-    /// Removes the cached data of machines that are no longer listed, either for the inherited machines or for the
-    /// pool's own machines.
+    /// Removes the cached data of machines that are not in `listed`.
+    /// @param inherited true to check only the legacy pool service's machines, false to check only the machines
+    ///     that Carrel launched
     private void retainListed(List<Found> listed, boolean inherited) {
         Set<SlotToken> known =
                 listed.stream().map(found -> found.machine().token()).collect(Collectors.toSet());

@@ -34,8 +34,8 @@ final class Ec2Errors {
     private static final Set<String> TRANSIENT =
             Set.of("RequestExpired", "Unavailable", "ServiceUnavailable", "InternalError", "InternalFailure");
 
-    /// Extracts the error of a credential source that is configured but failed, from the SDK's list of attempted
-    /// sources.
+    /// Finds the relevant error in the AWS SDK's message about missing credentials. That message lists every
+    /// credential source that the SDK tried. The pattern matches only a source that is configured but failed.
     private static final Pattern PROVIDER_FAILURE =
             Pattern.compile("(?:WebIdentityToken|Profile)CredentialsProvider\\([^:]*\\): "
                     + "(?!Either the environment variable|Profile file contained no credentials)"
@@ -43,8 +43,8 @@ final class Ec2Errors {
 
     private Ec2Errors() {}
 
-    /// Returns whether the token's machine has been terminated. EC2 reports this for as long as it remembers the
-    /// token.
+    /// Returns whether a launch failed because its client token belongs to a terminated instance. EC2 reports this
+    /// error for as long as it remembers the token.
     static boolean isTerminated(SdkException failed) {
         return failed instanceof AwsServiceException serviceError
                 && code(serviceError).equals("IdempotentInstanceTerminated");

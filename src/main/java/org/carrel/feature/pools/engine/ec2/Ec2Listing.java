@@ -54,7 +54,7 @@ final class Ec2Listing {
     private final MachineTemplate template;
     final String fingerprint;
     private final InstantSource time;
-    /// The time at which a machine was first seen as stopped or terminated, if EC2 reports no time.
+    /// When each machine was first seen as stopped or terminated. Used only if EC2 does not report that time.
     private final Map<SlotToken, Instant> ends = new ConcurrentHashMap<>();
     private final Map<SlotToken, String> ready = new ConcurrentHashMap<>();
 
