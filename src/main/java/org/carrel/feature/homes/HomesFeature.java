@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.base.AlertSource;
+import org.carrel.base.Closer;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.Nodes;
@@ -58,6 +59,7 @@ import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
+import org.carrel.server.SessionServices;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.session.Homes;
 
@@ -100,7 +102,20 @@ public final class HomesFeature implements Feature, StoredHomes {
         node.extensions.provide(Homes.class, homes);
         node.extensions.provide(HomeLocator.class, registry::all);
         node.extensions.provide(LegacyHomeDigest.class, legacyHomes::digest);
-        return running -> startLocal(node, running, registry, homes);
+        Closer closer = new Closer();
+        return new Startup() {
+            /// The services must close after the peer port. Otherwise, another node could start a transfer
+            /// that nothing ends.
+            @Override
+            public void attach(SessionServices sessions) {
+                node.closer.add(closer);
+            }
+
+            @Override
+            public void start(RunningNode running) {
+                startLocal(node, closer, running, registry, homes);
+            }
+        };
     }
 
     private static Optional<Owner> homeOwner(AppServices apps, SessionKey key) {
@@ -112,12 +127,13 @@ public final class HomesFeature implements Feature, StoredHomes {
     }
 
     private static void startShared(NodeContext node, RunningNode running) {
-        openCaretaker(node, running.cluster().views, Optional.empty(), Optional.empty())
+        openCaretaker(node, node.closer, running.cluster().views, Optional.empty(), Optional.empty())
                 .start();
         addRoutes(node, running, Optional.empty());
     }
 
-    private static void startLocal(NodeContext node, RunningNode running, HomeRegistry registry, LocalHomes homes) {
+    private static void startLocal(
+            NodeContext node, Closer closer, RunningNode running, HomeRegistry registry, LocalHomes homes) {
         ClusterServices cluster = running.cluster();
         ProcessLauncher launcher = node.apps.processLauncher;
         // If a session is running on this node, its home is on this node, regardless of what was recorded before the
@@ -125,14 +141,14 @@ public final class HomesFeature implements Feature, StoredHomes {
         // shutdown.
         for (Session session : running.sessions().agent.current().sessions().values())
             if (session.state().isLive()) homes.recordStart(session.key());
-        HomeService service = node.closer.add(new LocalHomeService(
+        HomeService service = closer.add(new LocalHomeService(
                 homes, launcher.homes(), launcher.copies(), cluster.views, cluster.nodes, node.time));
         Optional<ReplicaLimits> limits = node.settings.of(ReplicaSettings.SECTION);
         Optional<ReplicaService> replicas = Optional.empty();
         if (limits.isPresent() && cluster.trust().isPresent() && cluster.roles().contains(Role.AGENT))
-            replicas = Optional.of(startReplication(node, cluster, homes, limits.get()));
+            replicas = Optional.of(startReplication(node, closer, cluster, homes, limits.get()));
         else
-            openCaretaker(node, cluster.views, Optional.of(homes), Optional.empty())
+            openCaretaker(node, closer, cluster.views, Optional.of(homes), Optional.empty())
                     .start();
         if (limits.isPresent())
             node.extensions.provide(
@@ -144,17 +160,18 @@ public final class HomesFeature implements Feature, StoredHomes {
     }
 
     private static ReplicaService startReplication(
-            NodeContext node, ClusterServices cluster, LocalHomes homes, ReplicaLimits limits) {
+            NodeContext node, Closer closer, ClusterServices cluster, LocalHomes homes, ReplicaLimits limits) {
         NodeId id = cluster.trust().orElseThrow().node();
         StoredCopies copies = node.apps.processLauncher.copies();
         ReplicaFiles files = node.apps.processLauncher.replicas();
         Path directory = StateDirectory.HOME.in(node.settings);
         DiskReserve reserve = DiskReserve.of(directory, limits.freePercent());
-        LocalReplicaService replicas = node.closer.add(new LocalReplicaService(
+        LocalReplicaService replicas = closer.add(new LocalReplicaService(
                 homes, id, copies, files, directory, limits, reserve, cluster.views, node.time));
-        Replicator replicator = node.closer.add(
+        Replicator replicator = closer.add(
                 new Replicator(homes, replicas, copies, files, id, limits, cluster.views, cluster.nodes, node.time));
-        HomeReconciler caretaker = openCaretaker(node, cluster.views, Optional.of(homes), Optional.of(replicator));
+        HomeReconciler caretaker =
+                openCaretaker(node, closer, cluster.views, Optional.of(homes), Optional.of(replicator));
         node.extensions.provide(AlertSource.class, replicator);
         replicas.start(() -> Stream.concat(caretaker.activeAlerts().stream(), replicator.activeAlerts().stream())
                 .toList());
@@ -164,7 +181,7 @@ public final class HomesFeature implements Feature, StoredHomes {
     }
 
     private static HomeReconciler openCaretaker(
-            NodeContext node, Views views, Optional<LocalHomes> homes, Optional<Replicator> replicator) {
+            NodeContext node, Closer closer, Views views, Optional<LocalHomes> homes, Optional<Replicator> replicator) {
         StoredCopies copies = node.apps.processLauncher.copies();
         HomeReconciler.Parts parts = new HomeReconciler.Parts(
                 node.settings.node().name(), homes, replicator, node.users.registry, copies, views, node.time);
@@ -172,7 +189,7 @@ public final class HomesFeature implements Feature, StoredHomes {
                 .flatMap(_ -> node.settings.of(ReplicaSettings.SECTION))
                 .map(Replicator::interval)
                 .orElse(CARETAKER_INTERVAL);
-        HomeReconciler caretaker = node.closer.add(new HomeReconciler(parts, interval));
+        HomeReconciler caretaker = closer.add(new HomeReconciler(parts, interval));
         node.extensions.provide(AlertSource.class, caretaker);
         return caretaker;
     }
