@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.domain.DurationFormat;
 import org.carrel.domain.app.App;
@@ -394,27 +391,11 @@ final class SessionTransitions {
             if (!(entry.state() instanceof Reserved reserved) || entry.app().isEmpty()) continue;
             if (!isThereRoom(entry.session().demand())) return;
             Entry starting = entry.in(reserved.start(now.plus(entry.startTimeout())))
-                    .with(freeGpus(entry.session().demand().gpus()));
+                    .with(GpuAssignment.choose(entry.session().demand().gpus(), rules.gpus(), entries.values()));
             put(starting);
             effects.add(new NodeEffect.Launch(starting.session(), entry.app().get()));
             free--;
         }
-    }
-
-    /// Selects GPUs that no live session uses. The earlier capacity check guarantees that there are enough. If a
-    /// session started before Carrel knew the GPU names, it lists its GPUs by index instead.
-    private List<String> freeGpus(int wanted) {
-        if (wanted == 0) return List.of();
-        Set<String> taken = entries.values().stream()
-                .filter(entry -> entry.state().isLive())
-                .flatMap(entry -> entry.session().gpus().stream())
-                .collect(Collectors.toSet());
-        return IntStream.range(0, rules.gpus().size())
-                .filter(number -> !taken.contains(Integer.toString(number)))
-                .mapToObj(rules.gpus()::get)
-                .filter(gpu -> !taken.contains(gpu))
-                .limit(wanted)
-                .toList();
     }
 
     /// Returns whether the demand fits now. Evicted warm sessions use capacity until they have exited.

@@ -29,7 +29,7 @@ class BundleReadingTest {
         assertThat(it.from())
                 .isEqualTo(new RPackage.Repositories(
                         List.of("https://p.example/cran/__linux__/bookworm/latest", "https://p.example/cran/latest")));
-        assertThat(it.dependencies().orElseThrow()).hasToString("Needs[all={b=2.1, c=0}, linked=[c]]");
+        assertThat(it.dependencies().orElseThrow()).hasToString("Dependencies[all={b=2.1, c=0}, linked=[c]]");
     }
 
     @Test
