@@ -11,7 +11,6 @@ import org.carrel.config.Settings;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.route.Addresses;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.docker.DockerLauncher;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.session.agent.DownloadingAppCatalog;
@@ -41,11 +40,7 @@ public final class AppServices {
         this.processLauncher = processLauncher;
         fixedAddresses = new SettingsMapping(settings).addresses();
         processLauncher.identifyUsersWith(users.registry);
-        launchers = List.of(
-                processLauncher,
-                processLauncher.rsessionLauncher(),
-                closer.add(new DockerLauncher(
-                        processLauncher, settings.node().docker().login())));
+        launchers = LauncherRegistry.open(processLauncher, settings, closer);
         configured = closer.add(LiveAppCatalog.open(
                 configuration,
                 settings,

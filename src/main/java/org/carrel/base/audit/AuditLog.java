@@ -32,14 +32,14 @@ public final class AuditLog implements Audit, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final InstantSource time;
-    private final AuditFile file;
+    private final RotatingAuditFile file;
     private final BlockingQueue<String> queue = new ArrayBlockingQueue<>(MAX_QUEUED);
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
     private final Thread writer;
     private volatile boolean closing;
 
-    private AuditLog(AuditFile file, InstantSource time) {
+    private AuditLog(RotatingAuditFile file, InstantSource time) {
         this.file = file;
         this.time = time;
         this.writer = Threads.unstarted("audit", this::run);
@@ -48,10 +48,10 @@ public final class AuditLog implements Audit, AutoCloseable {
     /// @param directory the log directory, which is created with owner-only permissions if it is missing
     /// @throws IOException if the directory is not writable
     public static AuditLog open(Path directory, InstantSource time) throws IOException {
-        return open(AuditFile.open(directory, AuditFile.MAX_BYTES), time);
+        return open(RotatingAuditFile.open(directory, RotatingAuditFile.MAX_BYTES), time);
     }
 
-    static AuditLog open(AuditFile file, InstantSource time) {
+    static AuditLog open(RotatingAuditFile file, InstantSource time) {
         AuditLog audit = new AuditLog(file, time);
         audit.writer.start();
         return audit;

@@ -23,7 +23,7 @@ import org.carrel.feature.users.InvitationBatchMailer.Email;
 import org.carrel.feature.users.UserInvitations.Invitation;
 import org.carrel.feature.users.roster.Roster;
 import org.carrel.feature.users.roster.Roster.UnreadableException;
-import org.carrel.feature.users.roster.RosterColumn;
+import org.carrel.feature.users.roster.RosterColumnHeading;
 import org.carrel.feature.users.roster.RosterImport;
 import org.carrel.feature.users.roster.RosterImport.Action;
 import org.carrel.feature.users.roster.RosterImport.Step;
@@ -155,7 +155,7 @@ public record RosterResources(
     private static RosterColumnInfo column(Roster.Column column) {
         return new RosterColumnInfo(
                 column.title(),
-                column.readAs().stream().map(RosterColumn::apiName).toList());
+                column.readAs().stream().map(RosterColumnHeading::apiName).toList());
     }
 
     private static RosterLine line(Step step, Optional<Link> link, Delivery delivery) {

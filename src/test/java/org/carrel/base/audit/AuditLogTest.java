@@ -42,7 +42,7 @@ class AuditLogTest {
     }
 
     private List<String> lines() throws IOException {
-        return Files.readAllLines(directory().resolve(AuditFile.NAME));
+        return Files.readAllLines(directory().resolve(RotatingAuditFile.NAME));
     }
 
     private static Entry entry(String who) {
@@ -50,7 +50,7 @@ class AuditLogTest {
     }
 
     private AuditLog openWithMaxSize(long bytes) throws IOException {
-        return AuditLog.open(AuditFile.open(directory(), bytes), clock);
+        return AuditLog.open(RotatingAuditFile.open(directory(), bytes), clock);
     }
 
     @Test
@@ -94,7 +94,7 @@ class AuditLogTest {
                 audit.note(entry("u" + i));
             }
             Await.until("all are written", () -> audit.written() == 30);
-            assertThat(directory().resolve(AuditFile.NAME + ".2")).exists();
+            assertThat(directory().resolve(RotatingAuditFile.NAME + ".2")).exists();
             List<AuditLine> read = new ArrayList<>();
             for (int page = 0; page < 10; page++)
                 read.addAll(
@@ -107,8 +107,8 @@ class AuditLogTest {
     @Test
     void finds_the_newest_entry_after_the_clock_was_set_back() throws Exception {
         Files.createDirectories(directory());
-        Files.writeString(directory().resolve(AuditFile.NAME + ".1"), line("2026-12-01T12:00:00Z", "ada"));
-        Files.writeString(directory().resolve(AuditFile.NAME), line("2026-12-01T11:00:00Z", "ben"));
+        Files.writeString(directory().resolve(RotatingAuditFile.NAME + ".1"), line("2026-12-01T12:00:00Z", "ada"));
+        Files.writeString(directory().resolve(RotatingAuditFile.NAME), line("2026-12-01T11:00:00Z", "ben"));
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             assertThat(findActors(audit, before(END, 1))).containsExactly("ada");
         }
@@ -125,7 +125,7 @@ class AuditLogTest {
             if (i == 300) text.append(line("2026-13-01T12:00:00Z", "of no time"));
         }
         Files.createDirectories(directory());
-        Files.writeString(directory().resolve(AuditFile.NAME + ".1"), text + "{\"time\":\"2026-12");
+        Files.writeString(directory().resolve(RotatingAuditFile.NAME + ".1"), text + "{\"time\":\"2026-12");
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             assertThat(findActors(audit, before(END, AuditQuery.MAX_LIMIT)))
                     .hasSize(400)
@@ -156,7 +156,7 @@ class AuditLogTest {
     void only_the_file_owner_can_read_the_log() throws Exception {
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             assertThat(PosixFilePermissions.toString(
-                            Files.getPosixFilePermissions(directory().resolve(AuditFile.NAME))))
+                            Files.getPosixFilePermissions(directory().resolve(RotatingAuditFile.NAME))))
                     .isEqualTo("rw-------");
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory())))
                     .isEqualTo("rwx------");
@@ -179,7 +179,7 @@ class AuditLogTest {
     @Test
     void a_partial_line_from_a_crash_does_not_corrupt_the_next_entry() throws Exception {
         Files.createDirectories(directory());
-        Files.writeString(directory().resolve(AuditFile.NAME), "{\"time\":\"20", StandardOpenOption.CREATE);
+        Files.writeString(directory().resolve(RotatingAuditFile.NAME), "{\"time\":\"20", StandardOpenOption.CREATE);
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             audit.note(entry("ada"));
         }
@@ -197,7 +197,7 @@ class AuditLogTest {
         }
         try (var files = Files.list(directory())) {
             List<Path> all = files.toList();
-            assertThat(all).hasSize(1 + AuditFile.MAX_ROTATED_FILES);
+            assertThat(all).hasSize(1 + RotatingAuditFile.MAX_ROTATED_FILES);
             for (Path file : all) assertThat(Files.size(file)).isLessThanOrEqualTo(300);
         }
         assertThat(lines().getLast()).contains("user99");
@@ -215,7 +215,7 @@ class AuditLogTest {
     @Test
     void a_full_disk_does_not_block_callers_and_lost_entries_are_counted() throws Exception {
         Files.createDirectories(directory());
-        Files.createSymbolicLink(directory().resolve(AuditFile.NAME), Path.of("/dev/full"));
+        Files.createSymbolicLink(directory().resolve(RotatingAuditFile.NAME), Path.of("/dev/full"));
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             audit.note(entry("ada"));
             audit.note(entry("ben"));

@@ -97,7 +97,7 @@ final class HeldCopies {
     }
 
     private void restoreLocally(StoredCopy held, Owner recipient) throws IOException, InterruptedException {
-        String name = LocalReplicaService.folderName(parts.me(), parts.time().instant());
+        String name = DivergedCopyReceiver.folderName(parts.me(), parts.time().instant());
         Optional<String> folder = parts.copies()
                 .returnToUser(held, recipient, owners.current(recipient).orElseThrow(), name);
         failures.remove(recipient);

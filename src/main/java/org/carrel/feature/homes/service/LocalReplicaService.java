@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +48,6 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private static final Duration PRUNE_EVERY = Duration.ofHours(1);
     /// How long administrators see the notice that a user got files back from a former home directory.
     private static final Duration NOTICE_TIME = Duration.ofDays(3);
-    private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH.mm");
 
     private final LocalHomes homes;
     private final HomeRegistry registry;
@@ -59,6 +56,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private final ReplicaFiles files;
     private final ReplicaList list;
     private final StoredReplicas stored;
+    private final DivergedCopyReceiver divergedCopies;
     private final DiskReserve reserve;
     private final long bytesPerSecond;
     private final Views views;
@@ -93,6 +91,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         this.bytesPerSecond = limits.bytesPerSecond();
         this.views = views;
         this.time = time;
+        this.divergedCopies = new DivergedCopyReceiver(registry, copies, files, list, bytesPerSecond, time);
         this.pruning = new PeriodicTask("snapshots", "delete old snapshots", PRUNE_EVERY, stored::pruneAll);
     }
 
@@ -188,7 +187,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private void run(Offer offer, NodeName sender, InputStream in, OutputStream out)
             throws IOException, InterruptedException {
         try {
-            if (offer.isReturn()) receiveReturn(offer, sender, in, out);
+            if (offer.isReturn()) divergedCopies.receive(offer, sender, in, out);
             else receiveReplica(offer, sender, in, out);
         } finally {
             stored.unlock(offer.user());
@@ -227,27 +226,6 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
                         replica.label().transfer().map(Transfer::verified).orElse(replica.at()));
         boolean isDue = last.map(at -> !now.isBefore(at.plus(VERIFY_EVERY))).orElse(true);
         return last.isEmpty() || isDue && unverified.add(user) ? now : last.get();
-    }
-
-    private void receiveReturn(Offer offer, NodeName sender, InputStream in, OutputStream out)
-            throws IOException, InterruptedException {
-        Owner user = offer.user();
-        if (!registry.owners()
-                .owns(user, copies.find(user, StoredCopy.Kind.HOME).label()))
-            throw new IOException("the home directory of " + user + " still belongs to another account");
-        NodeName origin = offer.label().transfer().map(Transfer::from).orElse(sender);
-        Optional<String> folder =
-                files.receiveIntoFolder(user, folderName(origin, time.instant()), bytesPerSecond, in, out);
-        list.recordReturn(user, sender, folder.map(name -> new Returned(user, origin, time.instant(), name)));
-        log.info(
-                "received the files from a user's previous home directory user={} from={} files_differ={}",
-                user,
-                sender,
-                folder.isPresent());
-    }
-
-    static String folderName(NodeName origin, Instant now) {
-        return "from " + origin + " " + MINUTE.withZone(ZoneId.systemDefault()).format(now);
     }
 
     @Override

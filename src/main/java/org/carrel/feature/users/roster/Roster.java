@@ -36,7 +36,7 @@ public record Roster(
             List<String> notes) {}
 
     /// @param readAs the fields that are read from the column, or an empty list if the column is ignored
-    public record Column(String title, List<RosterColumn> readAs) {}
+    public record Column(String title, List<RosterColumnHeading> readAs) {}
 
     /// @param why the reason, as a sentence without a final period
     public record Skipped(int line, String why) {}

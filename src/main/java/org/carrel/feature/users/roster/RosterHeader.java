@@ -15,7 +15,7 @@ import org.carrel.feature.users.roster.RosterTable.Row;
 
 /// Maps the columns of a class list to column types.
 /// @param positions the column indexes for each type. Only `GROUPS` can have more than one index
-record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
+record RosterHeader(Row row, Map<RosterColumnHeading, List<Integer>> positions) {
     /// Matches the titles of columns that hold the email address of someone other than the student, such as a
     /// parent. The student's invitation must not go to that address.
     private static final Pattern OTHER_PERSON = Pattern.compile(
@@ -25,40 +25,43 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
     /// header.
     static int score(Row row) {
         if (row.hasAddress()) return 0;
-        Set<RosterColumn> known = byTitle(row).keySet();
-        return known.equals(Set.of(RosterColumn.GROUPS)) ? 0 : known.size();
+        Set<RosterColumnHeading> known = byTitle(row).keySet();
+        return known.equals(Set.of(RosterColumnHeading.GROUPS)) ? 0 : known.size();
     }
 
     static RosterHeader of(Row row, List<Row> body) {
-        Map<RosterColumn, List<Integer>> positions = byTitle(row);
-        boolean first = positions.containsKey(RosterColumn.FIRST_NAME);
-        if (first != positions.containsKey(RosterColumn.LAST_NAME))
-            reassign(positions, RosterColumn.NAME, first ? RosterColumn.LAST_NAME : RosterColumn.FIRST_NAME);
+        Map<RosterColumnHeading, List<Integer>> positions = byTitle(row);
+        boolean first = positions.containsKey(RosterColumnHeading.FIRST_NAME);
+        if (first != positions.containsKey(RosterColumnHeading.LAST_NAME))
+            reassign(
+                    positions,
+                    RosterColumnHeading.NAME,
+                    first ? RosterColumnHeading.LAST_NAME : RosterColumnHeading.FIRST_NAME);
         positions.replaceAll((column, candidates) -> candidates.stream()
                 .filter(at -> values(body, at).findAny().isPresent())
-                .limit(column == RosterColumn.GROUPS ? RegisteredUser.MAX_GROUPS : 1)
+                .limit(column == RosterColumnHeading.GROUPS ? RegisteredUser.MAX_GROUPS : 1)
                 .toList());
         positions.values().removeIf(List::isEmpty);
-        reassign(positions, RosterColumn.USER_ID, RosterColumn.USER);
-        if (!positions.containsKey(RosterColumn.EMAIL))
+        reassign(positions, RosterColumnHeading.USER_ID, RosterColumnHeading.USER);
+        if (!positions.containsKey(RosterColumnHeading.EMAIL))
             IntStream.range(0, row.cells().size())
                     .filter(at ->
                             containsAddresses(row.cell(at), values(body, at).toList()))
                     .findFirst()
-                    .ifPresent(at -> positions.put(RosterColumn.EMAIL, List.of(at)));
+                    .ifPresent(at -> positions.put(RosterColumnHeading.EMAIL, List.of(at)));
         return new RosterHeader(row, positions);
     }
 
-    boolean has(RosterColumn column) {
+    boolean has(RosterColumnHeading column) {
         return positions.containsKey(column);
     }
 
-    List<Integer> positionsOf(RosterColumn column) {
+    List<Integer> positionsOf(RosterColumnHeading column) {
         return positions.getOrDefault(column, List.of());
     }
 
     /// @return `""` if the table has no such column
-    String cell(Row of, RosterColumn column) {
+    String cell(Row of, RosterColumnHeading column) {
         return has(column) ? of.cell(positionsOf(column).getFirst()) : "";
     }
 
@@ -67,7 +70,7 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
         List<Roster.Column> columns = new ArrayList<>();
         for (int i = 0; i < row.cells().size(); i++) {
             int at = i;
-            List<RosterColumn> uses = positions.keySet().stream()
+            List<RosterColumnHeading> uses = positions.keySet().stream()
                     .filter(it -> positionsOf(it).contains(at))
                     .toList();
             if (!row.cell(at).isEmpty()) columns.add(new Roster.Column(RosterText.shortened(row.cell(at)), uses));
@@ -76,17 +79,18 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
         return columns;
     }
 
-    private static Map<RosterColumn, List<Integer>> byTitle(Row row) {
-        Map<RosterColumn, List<Integer>> positions = new EnumMap<>(RosterColumn.class);
+    private static Map<RosterColumnHeading, List<Integer>> byTitle(Row row) {
+        Map<RosterColumnHeading, List<Integer>> positions = new EnumMap<>(RosterColumnHeading.class);
         for (int at = 0; at < row.cells().size(); at++) {
-            Optional<RosterColumn> column = RosterColumn.fromTitle(row.cell(at));
+            Optional<RosterColumnHeading> column = RosterColumnHeading.fromTitle(row.cell(at));
             if (column.isPresent())
                 positions.computeIfAbsent(column.get(), _ -> new ArrayList<>()).add(at);
         }
         return positions;
     }
 
-    private static void reassign(Map<RosterColumn, List<Integer>> positions, RosterColumn from, RosterColumn to) {
+    private static void reassign(
+            Map<RosterColumnHeading, List<Integer>> positions, RosterColumnHeading from, RosterColumnHeading to) {
         List<Integer> moved = positions.remove(from);
         if (moved != null) positions.putIfAbsent(to, moved);
     }
@@ -95,8 +99,9 @@ record RosterHeader(Row row, Map<RosterColumn, List<Integer>> positions) {
         long addresses = values.stream().filter(MailAddress::isWellFormed).count();
         // A column with a known title, such as the login, can double as the email column. In that case, all its values
         // must be valid addresses.
-        boolean enough =
-                RosterColumn.fromTitle(title).isPresent() ? addresses == values.size() : 2 * addresses >= values.size();
+        boolean enough = RosterColumnHeading.fromTitle(title).isPresent()
+                ? addresses == values.size()
+                : 2 * addresses >= values.size();
         return addresses > 0 && enough && !OTHER_PERSON.matcher(title).find();
     }
 

@@ -31,9 +31,9 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
     }
 
     private void read(Row row) {
-        String login = header.cell(row, RosterColumn.USER);
-        String email = AddressList.unwrapped(header.cell(row, RosterColumn.EMAIL));
-        String number = header.cell(row, RosterColumn.NUMBER);
+        String login = header.cell(row, RosterColumnHeading.USER);
+        String email = AddressList.unwrapped(header.cell(row, RosterColumnHeading.EMAIL));
+        String number = header.cell(row, RosterColumnHeading.NUMBER);
         String name = name(row);
         if (!Stream.of(login, email, number, name).allMatch(UserProfile::fits)) {
             people.skip(
@@ -46,8 +46,9 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
             people.skip(row.line(), skipReason.get());
             return;
         }
-        RosterGroups groups = RosterGroups.of(
-                header.positionsOf(RosterColumn.GROUPS).stream().map(row::cell).toList());
+        RosterGroups groups = RosterGroups.of(header.positionsOf(RosterColumnHeading.GROUPS).stream()
+                .map(row::cell)
+                .toList());
         people.add(
                 new RosterBuilder.Entry(row.line(), login, profile, groups.names(), details(row), notes(row, groups)));
     }
@@ -60,8 +61,9 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
         if (!profile.email().isEmpty()) return Optional.of(RosterBuilder.invalidAddress(profile.email()));
         if (login.isEmpty() && profile.equals(UserProfile.NONE))
             return Optional.of("the row has no name or email address");
-        if (login.isEmpty() && header.has(RosterColumn.EMAIL)) return Optional.of(text + " has no email address");
-        if (login.isEmpty() && header.has(RosterColumn.USER)) return Optional.of(text + " has no user name");
+        if (login.isEmpty() && header.has(RosterColumnHeading.EMAIL))
+            return Optional.of(text + " has no email address");
+        if (login.isEmpty() && header.has(RosterColumnHeading.USER)) return Optional.of(text + " has no user name");
         return isHeadingOrTotal(row, login, profile)
                 ? Optional.of(text + " looks like a heading or a total, not a person")
                 : Optional.empty();
@@ -71,10 +73,11 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
         return !header.positions().isEmpty()
                 && header.positions().values().stream()
                         .map(List::getFirst)
-                        .allMatch(at -> row.cell(at)
-                                        .equalsIgnoreCase(header.row().cell(at))
-                                || header.positions().size() > 1
-                                        && RosterColumn.fromTitle(row.cell(at)).isPresent());
+                        .allMatch(
+                                at -> row.cell(at).equalsIgnoreCase(header.row().cell(at))
+                                        || header.positions().size() > 1
+                                                && RosterColumnHeading.fromTitle(row.cell(at))
+                                                        .isPresent());
     }
 
     private static boolean isTestAccount(String login, String name) {
@@ -100,14 +103,16 @@ record RosterRows(RosterHeader header, RosterBuilder people) {
     }
 
     private String name(Row row) {
-        String whole = header.cell(row, RosterColumn.NAME);
+        String whole = header.cell(row, RosterColumnHeading.NAME);
         if (!whole.isEmpty()) return RosterText.firstNameFirst(whole);
-        return (header.cell(row, RosterColumn.FIRST_NAME) + " " + header.cell(row, RosterColumn.LAST_NAME)).strip();
+        return (header.cell(row, RosterColumnHeading.FIRST_NAME) + " "
+                        + header.cell(row, RosterColumnHeading.LAST_NAME))
+                .strip();
     }
 
     private List<String> details(Row row) {
         return IntStream.range(0, row.cells().size())
-                .filter(at -> !header.positionsOf(RosterColumn.GROUPS).contains(at))
+                .filter(at -> !header.positionsOf(RosterColumnHeading.GROUPS).contains(at))
                 .mapToObj(row::cell)
                 .filter(cell -> !cell.isEmpty())
                 .toList();

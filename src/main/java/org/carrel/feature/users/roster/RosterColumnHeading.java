@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.carrel.domain.user.Transliteration;
 
 /// The column types of a class list, each with the titles that learning platforms and student registries use for it.
-public enum RosterColumn {
+public enum RosterColumnHeading {
     USER(
             "user",
             "user name",
@@ -151,19 +151,20 @@ public enum RosterColumn {
             "groupe de tp");
 
     private static final int MAX_TITLE_LENGTH = 100;
-    private static final Map<String, RosterColumn> BY_TITLE = new HashMap<>();
+    private static final Map<String, RosterColumnHeading> BY_TITLE = new HashMap<>();
 
     static {
-        for (RosterColumn column : values()) for (String title : column.titles) BY_TITLE.put(normalize(title), column);
+        for (RosterColumnHeading column : values())
+            for (String title : column.titles) BY_TITLE.put(normalize(title), column);
     }
 
     private final List<String> titles;
 
-    RosterColumn(String... titles) {
+    RosterColumnHeading(String... titles) {
         this.titles = List.of(titles);
     }
 
-    static Optional<RosterColumn> fromTitle(String title) {
+    static Optional<RosterColumnHeading> fromTitle(String title) {
         if (title.length() > MAX_TITLE_LENGTH) return Optional.empty();
         // Moodle's upload format numbers its group columns.
         if (title.matches("group[0-9]+")) return Optional.of(GROUPS);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Appends to `audit.jsonl` and rotates it. Nine older files are kept, of which `audit.jsonl.1` is the newest, for a
 /// total of at most 100 MiB. Only the owner can read the files. This class is not thread-safe.
-final class AuditFile implements AutoCloseable {
+final class RotatingAuditFile implements AutoCloseable {
     static final String NAME = "audit.jsonl";
     static final long MAX_BYTES = 10L << 20;
     static final int MAX_ROTATED_FILES = 9;
@@ -28,16 +28,16 @@ final class AuditFile implements AutoCloseable {
     private @Nullable FileChannel channel;
     private long length;
 
-    private AuditFile(Path directory, long maxBytes) {
+    private RotatingAuditFile(Path directory, long maxBytes) {
         this.directory = directory;
         this.file = directory.resolve(NAME);
         this.maxBytes = maxBytes;
     }
 
     /// @param maxBytes the file size in bytes at which the log is rotated
-    static AuditFile open(Path directory, long maxBytes) throws IOException {
+    static RotatingAuditFile open(Path directory, long maxBytes) throws IOException {
         if (!Files.isDirectory(directory)) Files.createDirectories(directory, FileModes.PRIVATE_DIRECTORY);
-        AuditFile audit = new AuditFile(directory, maxBytes);
+        RotatingAuditFile audit = new RotatingAuditFile(directory, maxBytes);
         try {
             audit.ensureOpen();
         } catch (AccessDeniedException denied) {
