@@ -52,7 +52,7 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SessionId;
 import org.carrel.gateway.GatewayMetrics.Refusal;
-import org.carrel.gateway.http2.ServerConnection;
+import org.carrel.gateway.http2.Http2Limits;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
@@ -162,7 +162,7 @@ class Http2Test {
         connect();
         client.sync();
         assertThat(client.settings)
-                .containsEntry((int) Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, ServerConnection.MAX_STREAMS)
+                .containsEntry((int) Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, Http2Limits.MAX_STREAMS)
                 .doesNotContainKey((int) Http2CodecUtil.SETTINGS_ENABLE_CONNECT_PROTOCOL);
     }
 
@@ -494,7 +494,7 @@ class Http2Test {
     @Test
     void rejects_a_stream_over_the_concurrency_limit() throws Exception {
         connect(counts(4_096, 100_000, 1_000, 2));
-        for (int i = 0; i < ServerConnection.MAX_STREAMS; i++) get("/held");
+        for (int i = 0; i < Http2Limits.MAX_STREAMS; i++) get("/held");
         assertThat(get("/held").reset()).isEqualTo(REFUSED_STREAM);
     }
 
@@ -503,7 +503,7 @@ class Http2Test {
         connect();
         get("/lease").status();
         client.cork();
-        for (int i = 0; i < ServerConnection.MAX_OVERHEAD_FRAMES * 3 / 2; i++) {
+        for (int i = 0; i < Http2Limits.MAX_OVERHEAD_FRAMES * 3 / 2; i++) {
             if (i % 2 == 0) get("/held").cancel();
             else get("/held", "Upper", "case");
         }
@@ -514,7 +514,7 @@ class Http2Test {
     void disconnects_a_client_whose_requests_keep_being_rejected() throws Exception {
         connect();
         for (int i = 0;
-                i < 2 * ServerConnection.MAX_OVERHEAD_FRAMES && stage.metrics().refusals(Refusal.LIMIT) == 0;
+                i < 2 * Http2Limits.MAX_OVERHEAD_FRAMES && stage.metrics().refusals(Refusal.LIMIT) == 0;
                 i++) client.open(true, to("other.test", "HEAD", "/"));
         assertThat(client.readToEnd().error()).isEqualTo(ENHANCE_YOUR_CALM);
     }

@@ -28,26 +28,8 @@ import java.util.Optional;
 /// A graceful shutdown has two steps. First, `announceShutdown` sends GOAWAY and PING. Then `stopAccepting` sends a
 /// second GOAWAY and refuses new streams. The client's reply to the PING triggers the second step automatically.
 ///
-/// A client may have `MAX_STREAMS` concurrent streams. Overhead frames, such as pings, cause work but no HTTP response.
-/// A client may send a burst of `MAX_OVERHEAD_FRAMES`, and then `OVERHEAD_FRAMES_PER_SECOND`. Source: RFC 9113 5.1, 6.8
-/// and 10.5.
+/// The connection enforces the [Http2Limits]. Source: RFC 9113 5.1 and 6.8.
 public final class ServerConnection {
-    public static final int MAX_STREAMS = 128;
-
-    /// The maximum burst of frames that cause work but no HTTP response. Stream resets by either side, refused
-    /// requests, settings, pings and empty DATA frames all count.
-    ///
-    /// The limit must be generous, because a browser resets all of a page's streams when the user leaves the page.
-    public static final int MAX_OVERHEAD_FRAMES = 1000;
-
-    private static final int OVERHEAD_FRAMES_PER_SECOND = 50;
-    private static final long NANOS_PER_OVERHEAD_FRAME = 1_000_000_000 / OVERHEAD_FRAMES_PER_SECOND;
-
-    /// The flow control window for all data that the connection receives. The server replenishes this window as
-    /// soon as bytes arrive, so that one stalled upload does not block other uploads. Each stream has a separate
-    /// window, which limits the stream's buffered data.
-    private static final int RECEIVE_WINDOW = 4 * 1024 * 1024;
-
     private static final long SHUTDOWN_PING = 0x676f61776179L;
 
     /// Handles the connection's streams.
@@ -90,9 +72,10 @@ public final class ServerConnection {
         this.reader = new ClientFrameReader(fields.decoder());
         this.out = new FrameWriter(channel, owner::wantsFlush);
         this.scheduler = new SendScheduler(channel, owner::wantsFlush);
-        this.unreadUploads = new UnreadUploads(out, MAX_STREAMS, stream -> table.sendReset(stream, NO_ERROR));
-        out.settings(MAX_STREAMS, fields.maxHeaderListBytes());
-        out.windowUpdate(0, RECEIVE_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        this.unreadUploads =
+                new UnreadUploads(out, Http2Limits.MAX_STREAMS, stream -> table.sendReset(stream, NO_ERROR));
+        out.settings(Http2Limits.MAX_STREAMS, fields.maxHeaderListBytes());
+        out.windowUpdate(0, Http2Limits.RECEIVE_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
 
     /// @param in the received bytes; this method takes ownership of the buffer
@@ -108,7 +91,7 @@ public final class ServerConnection {
     }
 
     public void timePassed(long nanos) {
-        overheadFrames = (int) Math.max(0, overheadFrames - nanos / NANOS_PER_OVERHEAD_FRAME);
+        overheadFrames = (int) Math.max(0, overheadFrames - nanos / Http2Limits.NANOS_PER_OVERHEAD_FRAME);
         unreadUploads.timePassed(nanos);
     }
 
@@ -163,7 +146,8 @@ public final class ServerConnection {
         lastOpened = id;
         ServerStream stream = new ServerStream(table, out, scheduler, id, streamWindow, requestEnded);
         Optional<String> fault = fields.requestError();
-        if (id > lastAccepted || streams.size() == MAX_STREAMS) table.resetForClientError(stream, REFUSED_STREAM);
+        if (id > lastAccepted || streams.size() == Http2Limits.MAX_STREAMS)
+            table.resetForClientError(stream, REFUSED_STREAM);
         else if (fault.isPresent()) table.malformed(stream, fault.get());
         else {
             streams.put(id, stream);
@@ -185,7 +169,7 @@ public final class ServerConnection {
     }
 
     private void checkOverheadLimit() throws Http2Exception {
-        if (overheadFrames > MAX_OVERHEAD_FRAMES)
+        if (overheadFrames > Http2Limits.MAX_OVERHEAD_FRAMES)
             throw connectionError(ENHANCE_YOUR_CALM, "the client sent too many RST_STREAM, SETTINGS or PING frames");
     }
 
@@ -266,7 +250,7 @@ public final class ServerConnection {
             requireOpened(id);
             int counted = data.readableBytes() + padding;
             uncredited += counted;
-            if (uncredited >= RECEIVE_WINDOW / 4) {
+            if (uncredited >= Http2Limits.RECEIVE_WINDOW / 4) {
                 out.windowUpdate(0, uncredited);
                 uncredited = 0;
             }
