@@ -34,7 +34,7 @@ public interface LocalProcesses {
         return Listener.STRANGER;
     }
 
-    /// Who is listening on a workload's loopback port: no process, the workload itself or an unrelated process.
+    /// The listener on a workload's loopback port: none, the workload itself or an unrelated process.
     enum Listener {
         NOBODY,
         WORKLOAD,

@@ -38,6 +38,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--first",
+            paramLabel = "<first>",
             defaultValue = "1",
             description = "First random seed. The same seed always produces the same run.")
     private long firstSeed;
