@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
@@ -34,6 +36,8 @@ final class Cgroups {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(5);
     private static final List<String> CONTROLLERS = List.of("memory", "pids", "cpu");
     private static final int MAX_MOVED_PROCESSES = 10_000;
+    /// Matches the path of a session's cgroup, whether Carrel or systemd created it.
+    private static final Pattern SESSION_GROUP = Pattern.compile("/carrel[/-](\\w+)(?:\\.scope)?$");
     /// The period of the CPU quota in microseconds, which is the kernel's default.
     private static final int QUOTA_PERIOD = 100_000;
     /// The CPU quota that corresponds to one thousandth of a core, in microseconds per `QUOTA_PERIOD`.
@@ -222,6 +226,17 @@ final class Cgroups {
         log.warn(
                 "session limits are not enforced, so a single session can use all of this machine's memory: {}",
                 reason);
+    }
+
+    /// Returns the session in whose cgroup a process runs. Only the end of the path counts, because an earlier Carrel
+    /// process may have created the cgroup elsewhere.
+    /// @param groups the lines of `/proc/<pid>/cgroup`
+    static Optional<SessionId> sessionOf(List<String> groups) {
+        for (String group : groups) {
+            Matcher name = SESSION_GROUP.matcher(group);
+            if (name.find() && SessionId.isWellFormed(name.group(1))) return Optional.of(new SessionId(name.group(1)));
+        }
+        return Optional.empty();
     }
 
     static Cgroups none() {

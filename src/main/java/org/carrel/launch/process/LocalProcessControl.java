@@ -346,7 +346,8 @@ final class LocalProcessControl implements ProcessControl {
         if (stat.isEmpty() || stat.get().session() != pid || stat.get().isDead()) return Optional.empty();
         var uid = Proc.uid(pid);
         if (uid.isEmpty() || !mayBeOfSession(uid.getAsInt())) return Optional.empty();
-        return SessionProcesses.marker(pid)
+        return SessionProcesses.Labels.of(pid)
+                .undisputedMarker()
                 .filter(id -> SessionDirectory.of(directories, id).uid().equals(uid))
                 .map(id -> new SessionLeader(id, pid, stat.get().start(), boot, uid.getAsInt()));
     }

@@ -131,6 +131,11 @@ final class Proc {
         }
     }
 
+    /// Returns the process's cgroup in each hierarchy, as lines in the format of cgroups(7).
+    static List<String> cgroups(long pid) {
+        return read(pid, "cgroup").orElse("").lines().toList();
+    }
+
     /// Returns the mounts in the process's mount namespace, in the format of proc_pid_mountinfo(5).
     static Optional<String> mounts(long pid) {
         return read(pid, "mountinfo");

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.domain.session.SessionId;
 
 /// A cached snapshot of all processes, grouped by uid. All sessions share one scan of `/proc`, because a scan per
 /// session would take quadratic time. Use the snapshot only for measurements. To signal a process, use
@@ -69,9 +68,8 @@ final class ProcTable {
 
     private static final class Row {
         private final ProcStat stat;
-        /// The session ID from the process's environment, if any. The outer optional stays empty until the
-        /// environment has been read.
-        private Optional<Optional<SessionId>> marker = Optional.empty();
+        /// Empty until the labels are first needed.
+        private Optional<SessionProcesses.Labels> labels = Optional.empty();
 
         Row(ProcStat stat) {
             this.stat = stat;
@@ -79,12 +77,13 @@ final class ProcTable {
 
         boolean belongsTo(SessionLeader leader, boolean isLeaderAlive) {
             return SessionProcesses.mayBelong(stat, leader)
-                    && (SessionProcesses.isInLeaderGroup(stat, leader, isLeaderAlive) || hasMarker(leader.id()));
+                    && (SessionProcesses.isInLeaderGroup(stat, leader, isLeaderAlive)
+                            || labels().match(leader.id(), isLeaderAlive));
         }
 
-        private boolean hasMarker(SessionId id) {
-            if (marker.isEmpty()) marker = Optional.of(SessionProcesses.marker(stat.pid()));
-            return marker.get().filter(id::equals).isPresent();
+        private SessionProcesses.Labels labels() {
+            if (labels.isEmpty()) labels = Optional.of(SessionProcesses.Labels.of(stat.pid()));
+            return labels.get();
         }
     }
 }

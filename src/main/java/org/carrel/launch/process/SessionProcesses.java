@@ -6,18 +6,35 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 
-/// Finds the processes of a Carrel session. A process belongs to the session in either of these cases:
+/// Finds the processes of a Carrel session. A process with the session's uid belongs to the session in these cases:
 ///
-/// - It shares its process group or its Unix session with the `SessionLeader`.
-/// - Its environment variable `Shim.MARKER` contains the ID of the Carrel session.
+/// - It is in the session's cgroup.
+/// - It shares its process group or its Unix session with the living `SessionLeader`. After the leader has exited, the
+///   kernel may reuse these IDs.
+/// - Its environment variable `Shim.MARKER` contains the session's ID; see `Labels` for the exception.
 final class SessionProcesses {
     private SessionProcesses() {}
 
-    /// Returns the session's processes. Each must have the session's uid. Each must also be in the leader's process
-    /// group, or have the session ID in its environment.
-    ///
-    /// After the leader has exited, the process group no longer counts, because the kernel may reuse the group's
-    /// ID.
+    /// The sessions that a process's cgroup and its environment name. The two differ in a forked session, which
+    /// stays in its parent's cgroup until it is ready. They also differ if a program restores the environment of
+    /// an ended session, as RStudio does. Therefore, only a living session can claim a process in another
+    /// session's cgroup.
+    record Labels(Optional<SessionId> cgroup, Optional<SessionId> marker) {
+        static Labels of(long pid) {
+            return new Labels(Cgroups.sessionOf(Proc.cgroups(pid)), SessionProcesses.marker(pid));
+        }
+
+        boolean match(SessionId id, boolean isLeaderAlive) {
+            Optional<SessionId> session = Optional.of(id);
+            return cgroup.equals(session) || marker.equals(session) && (cgroup.isEmpty() || isLeaderAlive);
+        }
+
+        /// Returns the marker, unless the cgroup contradicts it.
+        Optional<SessionId> undisputedMarker() {
+            return cgroup.isEmpty() || cgroup.equals(marker) ? marker : Optional.empty();
+        }
+    }
+
     static List<ProcStat> of(SessionLeader leader, String bootNow) throws IOException {
         if (!leader.boot().equals(bootNow)) return List.of();
         boolean isLeaderAlive = leader.isAlive(bootNow);
@@ -31,7 +48,7 @@ final class SessionProcesses {
         if (!mayBelong(process, leader)) return false;
         if (!Proc.runsAs(process.pid(), leader.uid())) return false;
         return isInLeaderGroup(process, leader, isLeaderAlive)
-                || marker(process.pid()).filter(leader.id()::equals).isPresent();
+                || Labels.of(process.pid()).match(leader.id(), isLeaderAlive);
     }
 
     static boolean mayBelong(ProcStat process, SessionLeader leader) {
