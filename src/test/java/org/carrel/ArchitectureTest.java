@@ -48,7 +48,7 @@ class ArchitectureTest {
         cluster/legacy: SHARED cluster/store cluster/trust auth
         cluster/rpc: SHARED cluster/store cluster/trust cluster/transport cluster/legacy
         launch: SHARED
-        launch/process: SHARED launch
+        launch/process: SHARED launch launch/inside
         launch/docker: SHARED launch
         launch/inside:
         launch/engine: SHARED launch launch/inside cluster/trust

@@ -71,6 +71,7 @@ public final class AppReader {
             "choices",
             "idle",
             "idle-warning",
+            "terminal-idle",
             "max-life",
             "sessions",
             "per-user",
@@ -456,7 +457,9 @@ public final class AppReader {
                             + " its own host name is already isolated from the portal");
         if (service)
             section.forbid(
-                    section.has("port") ? List.of("idle-warning") : List.of("idle", "idle-warning", "max-life"),
+                    section.has("port")
+                            ? List.of("idle-warning", "terminal-idle")
+                            : List.of("idle", "idle-warning", "terminal-idle", "max-life"),
                     "cannot be used for a service, because services have no idle timeout or maximum lifetime");
         if (service)
             section.forbid(
@@ -528,7 +531,11 @@ public final class AppReader {
                     "must be shorter than `idle` (" + Quantities.format(after.get()) + "), not \""
                             + Quantities.format(warning) + "\"");
         return new IdlePolicy(
-                after, warning, section.durationOrNever("max-life", Optional.empty()), !section.has("idle"));
+                after,
+                warning,
+                section.durationOrNever("max-life", Optional.empty()),
+                !section.has("idle"),
+                section.durationOrNever("terminal-idle", IdlePolicy.DEFAULT_TERMINAL_IDLE));
     }
 
     private static Function<String, Optional<Duration>> betweenOrNever(Duration min, Duration max) {

@@ -42,6 +42,10 @@ public interface ContainerHost extends UserHomes {
     /// connection can create only containers that satisfy the rules of `ContainerSpec`.
     SocketChannel engine() throws IOException;
 
+    /// Returns whether a container's processes include a terminal command; see `TerminalCommands`.
+    /// @param pids the IDs of all of the container's processes, as the host sees them
+    boolean runsTerminalCommand(List<Long> pids);
+
     /// The system user that must run the session's program. The session's directories belong to `uid` and `gid`.
     /// @param groups the supplementary groups
     /// @param isPersonalAccount whether this is a person's own system account. The primary group of such an account

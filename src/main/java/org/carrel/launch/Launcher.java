@@ -97,7 +97,12 @@ public interface Launcher extends AutoCloseable {
 
     /// @param cpuNanos the total CPU time since the workload started. The value never decreases.
     /// @param pssBytes the memory usage, measured as proportional set size
-    record Usage(long cpuNanos, long pssBytes, int processes) {}
+    /// @param runsTerminalCommand see `TerminalCommands`
+    record Usage(long cpuNanos, long pssBytes, int processes, boolean runsTerminalCommand) {
+        public Usage(long cpuNanos, long pssBytes, int processes) {
+            this(cpuNanos, pssBytes, processes, false);
+        }
+    }
 
     record Found(SessionId id, Handle handle) {}
 

@@ -13,10 +13,28 @@ import java.time.Duration;
 ///     not known yet
 /// @param sinceBusy the time since the session was last busy (`IdleDecision.isBusy`), or its age if it has never been
 ///     busy
+/// @param runsTerminalCommand whether a command is running in one of the session's terminals
 public record ActivitySignals(
-        Duration age, Duration sinceInput, int connections, boolean working, double cpuPercent, Duration sinceBusy) {
+        Duration age,
+        Duration sinceInput,
+        int connections,
+        boolean working,
+        double cpuPercent,
+        Duration sinceBusy,
+        boolean runsTerminalCommand) {
     public ActivitySignals {
         require(connections >= 0 && cpuPercent >= 0, "the connection count and CPU usage cannot be negative");
+    }
+
+    /// Creates a snapshot for a session without a terminal command.
+    public ActivitySignals(
+            Duration age,
+            Duration sinceInput,
+            int connections,
+            boolean working,
+            double cpuPercent,
+            Duration sinceBusy) {
+        this(age, sinceInput, connections, working, cpuPercent, sinceBusy, false);
     }
 
     /// Creates a snapshot for a session that has never been busy.

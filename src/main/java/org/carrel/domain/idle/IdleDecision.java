@@ -15,6 +15,7 @@ import org.carrel.domain.idle.IdleVerdict.Warn;
 /// | older than `maxLife` | stop after a warning, even if in use |
 /// | `after` is not set | keep |
 /// | the program is busy or uses the CPU | keep |
+/// | a terminal command is running | keep until `terminalIdle` after the last input, unless `after` ends later |
 /// | idle for `after` | stop, even if pages are open |
 /// | idle for `after` minus `warning` | warn |
 /// | otherwise | keep |
@@ -29,6 +30,8 @@ public final class IdleDecision {
     /// If an anonymous visitor has no page open for this long, Carrel assumes that the visitor has left. Reloading
     /// a page takes much less time.
     static final Duration VISITOR_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final String TERMINAL_COMMAND = "a terminal command is running";
 
     private IdleDecision() {}
 
@@ -97,6 +100,9 @@ public final class IdleDecision {
             IdlePolicy policy, Duration after, ActivitySignals useSignals, Instant now, Instant lifeEnds) {
         Duration unused = shortest(useSignals.sinceInput(), useSignals.sinceBusy(), useSignals.age());
         Duration left = after.minus(unused);
+        if (useSignals.runsTerminalCommand()
+                && policy.countsTerminalCommand(useSignals.sinceInput().plus(left)))
+            return byTerminalCommand(policy, useSignals.sinceInput(), now, lifeEnds);
         String pages = useSignals.connections() == 0
                 ? ""
                 : useSignals.connections() == 1
@@ -111,6 +117,17 @@ public final class IdleDecision {
         if (unused.equals(useSignals.sinceBusy()) && unused.compareTo(useSignals.age()) < 0)
             return kept("the session was last busy " + ago(unused), stopsAt, lifeEnds);
         return kept("the session started " + ago(unused), stopsAt, lifeEnds);
+    }
+
+    private static IdleVerdict byTerminalCommand(
+            IdlePolicy policy, Duration sinceInput, Instant now, Instant lifeEnds) {
+        if (policy.terminalIdle().isEmpty()) return kept(TERMINAL_COMMAND, Instant.MAX, lifeEnds);
+        Duration timeout = policy.terminalIdle().get();
+        Duration left = timeout.minus(sinceInput);
+        if (left.compareTo(warningPeriod(timeout, policy)) > 0) return kept(TERMINAL_COMMAND, now.plus(left), lifeEnds);
+        String reason =
+                "the session has been idle for " + DurationFormat.format(sinceInput) + ", although " + TERMINAL_COMMAND;
+        return left.isPositive() ? new Warn(reason, now.plus(left)) : new Stop(reason);
     }
 
     private static IdleVerdict kept(String reason, Instant stopsAt, Instant lifeEnds) {

@@ -10,7 +10,15 @@ import java.util.Optional;
 /// @param warning how long before the stop the user is warned
 /// @param maxLife the age at which a session is stopped even if it is in use, or empty for no limit
 /// @param usual whether `after` is the default value and was not configured
-public record IdlePolicy(Optional<Duration> after, Duration warning, Optional<Duration> maxLife, boolean usual) {
+/// @param terminalIdle how long after the user's last input a terminal command keeps the session, or empty for no limit
+public record IdlePolicy(
+        Optional<Duration> after,
+        Duration warning,
+        Optional<Duration> maxLife,
+        boolean usual,
+        Optional<Duration> terminalIdle) {
+    public static final Optional<Duration> DEFAULT_TERMINAL_IDLE = Optional.of(Duration.ofDays(1));
+
     public static final IdlePolicy DEFAULT =
             new IdlePolicy(Optional.of(Duration.ofHours(2)), Duration.ofMinutes(5), Optional.empty(), true);
 
@@ -25,7 +33,12 @@ public record IdlePolicy(Optional<Duration> after, Duration warning, Optional<Du
         this(after, warning, maxLife, false);
     }
 
+    public IdlePolicy(Optional<Duration> after, Duration warning, Optional<Duration> maxLife, boolean usual) {
+        this(after, warning, maxLife, usual, DEFAULT_TERMINAL_IDLE);
+    }
+
     public IdlePolicy {
+        require(terminalIdle.map(Duration::isPositive).orElse(true), "`terminal-idle` must be greater than 0");
         require(
                 after.isEmpty() || !after.get().isNegative() && !after.get().isZero(),
                 "the idle timeout must be greater than 0");
@@ -34,5 +47,16 @@ public record IdlePolicy(Optional<Duration> after, Duration warning, Optional<Du
                 maxLife.isEmpty()
                         || !maxLife.get().isNegative() && !maxLife.get().isZero(),
                 "`max-life` must be greater than 0");
+    }
+
+    /// Returns whether a running terminal command restarts the idle timeout. It no longer does once the timeout would
+    /// end after `terminalIdle`.
+    public boolean isRestartedByTerminalCommand(Duration sinceInput) {
+        return countsTerminalCommand(sinceInput.plus(after.orElse(Duration.ZERO)));
+    }
+
+    /// Returns whether a running terminal command still counts as work.
+    public boolean countsTerminalCommand(Duration sinceInput) {
+        return terminalIdle.map(limit -> sinceInput.compareTo(limit) < 0).orElse(true);
     }
 }

@@ -44,7 +44,8 @@ public record GroupRules(Map<String, GroupRule> rules) {
                 after.isPresent() && own.usual() ? finite(after.get()) : shorter(own.after(), after),
                 own.warning(),
                 shorter(own.maxLife(), life),
-                own.usual() && after.isEmpty());
+                own.usual() && after.isEmpty(),
+                own.terminalIdle());
     }
 
     private List<Limit> limits(App app, Owner user, Set<String> groups) {

@@ -74,6 +74,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     private final DockerApi engine;
     private final DockerImages images;
     private final ContainerLogs logs;
+    private final ContainerCgroups cgroups;
     private final ImageUsers users;
     private Optional<HostPerl> perl = Optional.empty();
     private Map<SessionId, String> listed = Map.of();
@@ -88,6 +89,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         this.engine = new DockerApi(host::engine);
         this.images = new DockerImages(engine, login);
         this.logs = new ContainerLogs(engine);
+        this.cgroups = new ContainerCgroups(engine);
         this.users = new ImageUsers(engine);
     }
 
@@ -466,7 +468,8 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         return new Usage(
                 stats.path("cpu_stats").path("cpu_usage").path("total_usage").asLong(),
                 Math.max(0, memory.path("usage").asLong() - files),
-                stats.path("pids_stats").path("current").asInt());
+                stats.path("pids_stats").path("current").asInt(),
+                host.runsTerminalCommand(cgroups.pids(id(handle))));
     }
 
     @Override
@@ -486,6 +489,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         remove(id);
         host.forget(id);
         logs.forget(id);
+        cgroups.forget(id);
     }
 
     /// Containers mount the homes of the host.

@@ -46,7 +46,8 @@ final class InsideRequests {
         return new Launcher.Usage(
                 cpuNanos.accumulateAndGet(number(reply.field(0), MAX_CPU_NANOS), Math::max),
                 number(reply.field(1), MAX_MEMORY_BYTES),
-                (int) number(reply.field(2), MAX_PROCESSES));
+                (int) number(reply.field(2), MAX_PROCESSES),
+                reply.fields().size() > 3 && Boolean.parseBoolean(reply.field(3)));
     }
 
     Map<String, String> readStateFiles(String pattern) throws IOException {

@@ -48,7 +48,8 @@ final class AppProcesses {
         return List.of(
                 Long.toString(totalTicks * NANOS_PER_TICK),
                 Long.toString(memoryBytes),
-                Integer.toString(members.size()));
+                Integer.toString(members.size()),
+                Boolean.toString(TerminalCommands.anyRunning(members)));
     }
 
     void signal(String name) throws IOException, InterruptedException {
@@ -98,8 +99,7 @@ final class AppProcesses {
         List<ProcessEntry> members = new ArrayList<>();
         Map<Long, List<ProcessEntry>> othersByParent = new HashMap<>();
         for (ProcessEntry process : ProcessEntry.all())
-            if (known.getOrDefault(process.pid(), -1L) == process.startTicks() || isRoot.test(process))
-                members.add(process);
+            if (known.getOrDefault(process.pid(), -1L) == process.start() || isRoot.test(process)) members.add(process);
             else
                 othersByParent
                         .computeIfAbsent(process.parent(), _ -> new ArrayList<>())
@@ -107,7 +107,7 @@ final class AppProcesses {
         Map<Long, Long> found = new HashMap<>();
         for (int i = 0; i < members.size(); i++) {
             ProcessEntry member = members.get(i);
-            found.put(member.pid(), member.startTicks());
+            found.put(member.pid(), member.start());
             members.addAll(othersByParent.getOrDefault(member.pid(), List.of()));
         }
         known = found;

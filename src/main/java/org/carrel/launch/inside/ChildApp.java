@@ -39,7 +39,7 @@ record ChildApp(Process process, Thread outputReader, AppProcesses processes) im
         // the marker too, but they run in another Unix session.
         String marker = String.join("=", MARKER, session);
         AppProcesses processes = new AppProcesses(it -> (it.pid() == process.pid() && it.parent() == self.pid())
-                || (it.session() == self.session() && it.startTicks() >= self.startTicks() && it.hasVariable(marker)));
+                || (it.session() == self.session() && it.start() >= self.start() && it.hasVariable(marker)));
         return new ChildApp(process, InsideTask.start("output", () -> readOutput(process, reports)), processes);
     }
 

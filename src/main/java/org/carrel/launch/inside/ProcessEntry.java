@@ -12,8 +12,18 @@ import java.util.Optional;
 
 /// One process in `/proc`. Source: proc_pid_stat(5).
 /// @param cpuTicks the CPU time of the process and of the children that it has waited for
-/// @param startTicks the start time, which distinguishes processes that had the same pid
-record ProcessEntry(long pid, long parent, long session, boolean isZombie, long cpuTicks, long startTicks) {
+/// @param start the start time in ticks, which distinguishes processes that had the same pid
+record ProcessEntry(
+        long pid,
+        long parent,
+        long group,
+        long session,
+        char state,
+        String name,
+        boolean hasTerminal,
+        long cpuTicks,
+        long start)
+        implements TerminalCommands.Member {
     static List<ProcessEntry> all() {
         List<ProcessEntry> all = new ArrayList<>();
         for (String name : Objects.requireNonNull(new File("/proc").list(), "/proc is not mounted"))
@@ -35,10 +45,17 @@ record ProcessEntry(long pid, long parent, long session, boolean isZombie, long 
         return Optional.of(new ProcessEntry(
                 pid,
                 Long.parseLong(fields[1]),
+                Long.parseLong(fields[2]),
                 Long.parseLong(fields[3]),
-                fields[0].equals("Z"),
+                fields[0].charAt(0),
+                stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
+                !fields[4].equals("0"),
                 cpuTicks,
                 Long.parseLong(fields[19])));
+    }
+
+    boolean isZombie() {
+        return state == 'Z';
     }
 
     boolean hasVariable(String assignment) {

@@ -20,6 +20,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.inside.TerminalCommands;
 
 /// Reads process information from `/proc`. A process can exit at any time, so unreadable data yields an empty result
 /// instead of an error.
@@ -219,7 +220,7 @@ final class Proc {
             cpu += process.cpuTicks() * NANOS_PER_TICK;
             memory += memoryBytes(process.pid());
         }
-        return new Usage(cpu, memory, processes.size());
+        return new Usage(cpu, memory, processes.size(), TerminalCommands.anyRunning(processes));
     }
 
     static boolean runsAs(long pid, int uid) {

@@ -1,6 +1,7 @@
 package org.carrel.launch.process;
 
 import java.util.Optional;
+import org.carrel.launch.inside.TerminalCommands;
 
 /// The fields of `/proc/<pid>/stat` that Carrel uses. Source: proc(5), "/proc/pid/stat".
 /// @param state the state letter, where `Z` and `X` mean that the process is dead
@@ -24,7 +25,9 @@ record ProcStat(
         long ownTicks,
         int threads,
         long pageFaults,
-        long residentPages) {
+        long residentPages,
+        boolean hasTerminal)
+        implements TerminalCommands.Member {
 
     boolean isDead() {
         return state == 'Z' || state == 'X' || state == 'x';
@@ -56,7 +59,8 @@ record ProcStat(
                     Long.parseLong(fields[11]) + Long.parseLong(fields[12]),
                     Integer.parseInt(fields[17]),
                     Long.parseLong(fields[7]) + Long.parseLong(fields[9]),
-                    Long.parseLong(fields[21])));
+                    Long.parseLong(fields[21]),
+                    !fields[4].equals("0")));
         } catch (NumberFormatException e) {
             return Optional.empty();
         }

@@ -31,6 +31,7 @@ import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
+import org.carrel.launch.inside.TerminalCommands;
 import org.carrel.launch.storage.FileWorkers;
 import org.carrel.launch.storage.FormerCopies;
 import org.carrel.launch.storage.HomeFiles;
@@ -306,6 +307,12 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
     @Override
     public SocketChannel engine() throws IOException {
         return processControl.engine();
+    }
+
+    @Override
+    public boolean runsTerminalCommand(List<Long> pids) {
+        return TerminalCommands.anyRunning(
+                pids.stream().flatMap(pid -> Proc.stat(pid).stream()).toList());
     }
 
     /// A pid alone is never trusted: the pid, the start time and the boot ID must all match. A zombie counts as dead.

@@ -226,12 +226,14 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
                 return known;
             long memory = 0;
             int processes = 0;
+            boolean runsTerminalCommand = false;
             Optional<Activity> activity = Optional.empty();
             for (RSession session : sessions) {
                 RSession.Use use = processControl.use(session);
                 spent.merge(session, use.usage().cpuNanos(), Math::max);
                 memory += use.usage().pssBytes();
                 processes += use.usage().processes();
+                runsTerminalCommand |= use.usage().runsTerminalCommand();
                 activity = activity.or(use::activity);
             }
             spent.entrySet().removeIf(one -> {
@@ -241,7 +243,7 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
             });
             long cpu = exitedCpuNanos;
             for (long one : spent.values()) cpu += one;
-            known = new RSession.Use(new Usage(cpu, memory, processes), activity);
+            known = new RSession.Use(new Usage(cpu, memory, processes, runsTerminalCommand), activity);
             knownAt = System.nanoTime();
             return known;
         }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.inside.TerminalCommands;
 
 /// Measures the CPU time and memory of each session's processes.
 final class SessionUsage {
@@ -26,7 +27,8 @@ final class SessionUsage {
         long ticks = 0;
         for (ProcStat member : members) ticks += member.cpuTicks();
         long seen = clocks.computeIfAbsent(leader.id(), id -> new CpuClock()).update(ticks * Proc.NANOS_PER_TICK);
-        return new Usage(seen, memory.bytesOf(leader.id(), members), members.size());
+        return new Usage(
+                seen, memory.bytesOf(leader.id(), members), members.size(), TerminalCommands.anyRunning(members));
     }
 
     void forget(SessionId id) {

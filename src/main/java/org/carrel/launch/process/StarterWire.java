@@ -488,6 +488,7 @@ final class StarterWire {
         out.writeLong(usage.cpuNanos());
         out.writeLong(usage.pssBytes());
         out.writeInt(usage.processes());
+        out.writeBoolean(usage.runsTerminalCommand());
     }
 
     private static void write(DataOutputStream out, Map<String, String> map) throws IOException {
@@ -583,12 +584,12 @@ final class StarterWire {
         return new RSession.Location(rsession(in), text(in), text(in));
     }
 
-    private static Child child(ByteBuffer in) {
+    private static Child child(ByteBuffer in) throws IOException {
         return new Child(in.getLong(), in.getLong(), in.getLong(), Duration.ofMillis(in.getLong()), usage(in));
     }
 
-    private static Usage usage(ByteBuffer in) {
-        return new Usage(in.getLong(), in.getLong(), in.getInt());
+    private static Usage usage(ByteBuffer in) throws IOException {
+        return new Usage(in.getLong(), in.getLong(), in.getInt(), readBoolean(in));
     }
 
     private static Activity activity(ByteBuffer in) throws IOException {

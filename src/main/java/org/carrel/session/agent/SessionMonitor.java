@@ -296,18 +296,24 @@ final class SessionMonitor implements AutoCloseable {
                 .ifPresent(runtime::recordInput);
         Instant lastInput = runtime.lastInput();
         Instant ready = runtime.record().readyAt().orElse(now);
-        if (IdleDecision.isBusy(measurement.working(), usageHistory.cpuPercent())) runtime.recordBusy(now);
+        Duration sinceInput = nonNegative(Duration.between(lastInput, now));
+        boolean runsTerminalCommand = measurement.usage().runsTerminalCommand();
+        if (IdleDecision.isBusy(measurement.working(), usageHistory.cpuPercent())
+                || runsTerminalCommand && idlePolicy(target).isRestartedByTerminalCommand(sinceInput))
+            runtime.recordBusy(now);
         ActivitySignals useSignals = new ActivitySignals(
                 nonNegative(Duration.between(ready, now)),
-                nonNegative(Duration.between(lastInput, now)),
+                sinceInput,
                 runtime.connections(),
                 measurement.working(),
                 usageHistory.cpuPercent(),
-                nonNegative(Duration.between(runtime.lastBusy(), now)));
+                nonNegative(Duration.between(runtime.lastBusy(), now)),
+                runsTerminalCommand);
         LastUseFile note = new LastUseFile(useSignals.sinceInput(), useSignals.sinceBusy());
         note.write(agentContext.journal().directory(session.id()), runtime.swapSavedIdleTimes(note));
         if (useSignals.connections() > 0) runtime.recordOpenPage(now);
         IdleVerdict verdict = drainVerdict(target, useSignals)
+                .filter(_ -> !runsTerminalCommand || !idlePolicy(target).countsTerminalCommand(sinceInput))
                 .or(() -> visitorLeftVerdict(target, useSignals, now))
                 .orElseGet(() -> IdleDecision.decide(idlePolicy(target), useSignals, now));
         // Stop the session only if its CPU usage is known and no input has arrived during this check.

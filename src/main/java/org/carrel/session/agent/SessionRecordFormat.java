@@ -125,6 +125,10 @@ final class SessionRecordFormat {
         record.idle().after().ifPresent(after -> idle.put("after", after.toString()));
         record.idle().maxLife().ifPresent(maxLife -> idle.put("maxLife", maxLife.toString()));
         if (record.idle().usual()) idle.put("usual", true);
+        if (!record.idle().terminalIdle().equals(IdlePolicy.DEFAULT_TERMINAL_IDLE))
+            idle.put(
+                    "terminal",
+                    record.idle().terminalIdle().map(Duration::toString).orElse("never"));
         tree.put("startTimeout", record.startTimeout().toString());
         record.handle().ifPresent(handle -> {
             ObjectNode fields = tree.putObject("handle")
@@ -219,7 +223,12 @@ final class SessionRecordFormat {
                 optional(tree, "after", after -> Duration.parse(after.asText())),
                 Duration.parse(text(tree, "warning")),
                 optional(tree, "maxLife", maxLife -> Duration.parse(maxLife.asText())),
-                tree.path("usual").asBoolean());
+                tree.path("usual").asBoolean(),
+                tree.has("terminal")
+                        ? Optional.of(text(tree, "terminal"))
+                                .filter(it -> !it.equals("never"))
+                                .map(Duration::parse)
+                        : IdlePolicy.DEFAULT_TERMINAL_IDLE);
     }
 
     private static List<Header> headers(JsonNode array) {

@@ -173,6 +173,15 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
         assertThat(new End.Exited(137, List.of()).sentence()).contains("exceeded its memory limit");
     }
 
+    @Test
+    void reports_a_command_in_a_terminal() throws Exception {
+        LaunchSpec spec = shell("sleep 600");
+        Handle handle = launch(spec);
+        assertThat(launcher.usage(handle).runsTerminalCommand()).isFalse();
+        engine.docker("exec", "--detach", "--tty", ContainerSpec.name(spec.id()), "sleep", "600");
+        Await.until("the command is seen", () -> launcher.usage(handle).runsTerminalCommand());
+    }
+
     private static App app(Container container) {
         return new App(
                         new AppId("page"),

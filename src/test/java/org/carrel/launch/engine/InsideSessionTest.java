@@ -71,6 +71,17 @@ class InsideSessionTest extends EngineLauncherFixture {
     }
 
     @Test
+    void reports_a_command_in_a_terminal() throws Exception {
+        LaunchSpec spec = spec(APP, "echo ready; script -qc 'sleep 600' /dev/null", Map.of());
+        Handle handle = launcher.launch(spec);
+        Process inside = engine.run(spec.id());
+        awaitLine(spec.id(), "ready");
+        Await.until("the command is seen", TIMEOUT, () -> launcher.usage(handle).runsTerminalCommand());
+        signal(spec.id(), Signal.KILL);
+        inside.waitFor();
+    }
+
+    @Test
     void carries_the_environment_files_usage_signals_and_the_exit_status() throws Exception {
         LaunchSpec spec = spec(APP, """
             echo "é $JAVA_TOOL_OPTIONS $TARGET ${LC_ALL-unset}"
@@ -94,6 +105,7 @@ class InsideSessionTest extends EngineLauncherFixture {
         assertThat(usage.cpuNanos()).isPositive();
         assertThat(usage.pssBytes()).isBetween(50_000L, 20_000_000L);
         assertThat(usage.processes()).isBetween(2, 5);
+        assertThat(usage.runsTerminalCommand()).isFalse();
 
         signal(id, Signal.USR1);
         awaitLine(id, "detached got USR1");

@@ -108,7 +108,7 @@ class StarterWireTest {
             new Response.Done(),
             new Response.PreparedFolder("/homes/.folders/lab"),
             new Response.Started(IDENTITY),
-            new Response.Measured(new Usage(Long.MAX_VALUE, 1L << 40, 17)),
+            new Response.Measured(new Usage(Long.MAX_VALUE, 1L << 40, 17, true)),
             new Response.Found(List.of()),
             new Response.Found(List.of(IDENTITY, IDENTITY)),
             new Response.FoundCopies(List.of(HELD)),

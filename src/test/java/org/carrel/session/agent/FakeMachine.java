@@ -52,6 +52,7 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
         final LaunchSpec spec;
         final long pid;
         final AtomicLong cpuNanos = new AtomicLong();
+        volatile boolean runsTerminalCommand;
         final List<Signal> signals = new ArrayList<>();
         final AtomicBoolean answers = new AtomicBoolean();
         volatile Optional<WorkloadStatus> end = Optional.empty();
@@ -312,7 +313,7 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
     @Override
     public Usage usage(Handle handle) {
         FakeProcess work = of(handle).orElseThrow();
-        return new Usage(work.cpuNanos.get(), 50L << 20, 1);
+        return new Usage(work.cpuNanos.get(), 50L << 20, 1, work.runsTerminalCommand);
     }
 
     @Override

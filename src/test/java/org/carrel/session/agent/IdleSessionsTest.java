@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.carrel.cluster.view.Sample;
 import org.carrel.domain.app.Quota;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.quota.GroupRule;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.session.End;
@@ -68,6 +69,47 @@ class IdleSessionsTest {
                 assertThat(awaitIdleReason(agent, session)).startsWith("the session has been idle for 2 h");
             }
         }
+    }
+
+    @Test
+    void a_terminal_command_keeps_a_session_for_a_day_and_the_user_is_warned() throws Exception {
+        try (AgentFixture bench = new AgentFixture(root)) {
+            bench.app("desk", "answers");
+            try (Agent agent = bench.open()) {
+                Session session = startWithTerminalCommand(bench, agent);
+                bench.clockOffset.set(Duration.ofHours(24).minusMinutes(4));
+                awaitVerdict(agent, session, "although a terminal command is running");
+                assertThat(agent.current().sample(session.id()).orElseThrow().verdict())
+                        .isInstanceOf(IdleVerdict.Warn.class);
+                bench.clockOffset.set(Duration.ofHours(24));
+                assertThat(awaitIdleReason(agent, session)).endsWith("although a terminal command is running");
+            }
+        }
+    }
+
+    @Test
+    void the_idle_timeout_starts_when_a_terminal_command_ends() throws Exception {
+        try (AgentFixture bench = new AgentFixture(root)) {
+            bench.app("desk", "answers");
+            try (Agent agent = bench.open()) {
+                Session session = startWithTerminalCommand(bench, agent);
+                bench.clockOffset.set(Duration.ofHours(9));
+                Path journal = bench.state.resolve("journal/" + session.id());
+                Await.until(
+                        "a sample after nine hours",
+                        () -> LastUseFile.read(journal).sinceInput().toHours() == 9);
+                bench.machine.processes.values().forEach(it -> it.runsTerminalCommand = false);
+                awaitVerdict(agent, session, "the session was last busy just now");
+            }
+        }
+    }
+
+    private static Session startWithTerminalCommand(AgentFixture bench, Agent agent) throws Exception {
+        Session session = bench.startAndAwaitReady(agent, "ada", "desk");
+        awaitReadyInJournal(bench, session);
+        bench.machine.processes.values().forEach(it -> it.runsTerminalCommand = true);
+        awaitVerdict(agent, session, "a terminal command is running");
+        return session;
     }
 
     /// The idle timeout is one hour, and R computes for two hours.
