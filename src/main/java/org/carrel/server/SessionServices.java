@@ -11,6 +11,7 @@ import org.carrel.server.host.StateDirectory;
 import org.carrel.server.metrics.Metrics;
 import org.carrel.server.metrics.SessionMetricsRecorder;
 import org.carrel.session.AllowedOptions;
+import org.carrel.session.Authors;
 import org.carrel.session.Homes;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.agent.Agent;
@@ -41,6 +42,9 @@ public final class SessionServices {
         Closer closer = node.closer;
         SettingsMapping settingsMapping = new SettingsMapping(node.settings);
         SessionExtras extras = node.extensions.find(SessionExtras.class).orElse(SessionExtras.NONE);
+        // The lookup needs the cluster, which opens after the agent.
+        Authors authors =
+                user -> node.extensions.find(Authors.class).orElse(Authors.NONE).of(user);
         openedAt = time.instant();
         agent = closer.add(Agent.open(
                 settingsMapping.agent(node.apps.processLauncher),
@@ -48,7 +52,7 @@ public final class SessionServices {
                 node.apps.launchers,
                 node.apps.kinds.kinds(),
                 time,
-                node.users.tokenProviders.addTo(extras),
+                node.users.tokenProviders.addTo(extras).withAuthors(authors),
                 node.extensions.find(SessionFolders.class).orElse(SessionFolders.NONE),
                 node.users.statuses));
         node.apps.sources.enableCleanup(agent::appDirectoriesInUse);

@@ -12,6 +12,20 @@ public interface SessionExtras {
     /// @param path the session's URL path without a trailing slash, or an empty string for `/`
     Pieces of(Session session, App app, String path);
 
+    default Authors authors() {
+        return Authors.NONE;
+    }
+
+    default SessionExtras withAuthors(Authors authors) {
+        record WithAuthors(SessionExtras others, Authors authors) implements SessionExtras {
+            @Override
+            public Pieces of(Session session, App app, String path) {
+                return others.of(session, app, path);
+            }
+        }
+        return new WithAuthors(this, authors);
+    }
+
     /// @param environment additional variables; the app's own variables take precedence
     /// @param labels at most 16 labels, for engines that support them
     /// @param accessToken whether the session can receive its user's access token; see `Node.accessToken`

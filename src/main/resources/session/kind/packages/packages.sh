@@ -16,15 +16,29 @@ create_r_library() (
         -e 'path <- sub(":.*", "", Sys.getenv("R_LIBS_USER")); if (path != "NULL") dir.create(path, FALSE, TRUE)'
 )
 
+sets_r_libs() (
+    [ -x "$1" ] || return
+    [ -n "${R_LIBS:-}" ] || grep -qs '^ *R_LIBS *=' "$("$1" RHOME)"/etc/Renviron* "${R_ENVIRON:-/dev/null}"
+)
+
 if [ "$carrel_mode" = personal ]; then
     for carrel_r in "$(command -v R)" /opt/R/*/bin/R; do
         create_r_library "$carrel_r" </dev/null >/dev/null 2>&1
+        if [ -z "${CARREL_R_PROFILE+set}" ] && sets_r_libs "$carrel_r"; then
+            export CARREL_R_PROFILE="${R_PROFILE:-}" R_PROFILE="$carrel_directory/libraries.R"
+        fi
     done
+    # Jupyter's images set CONDA_DIR. If it is writable, conda would create environments in the image.
+    if [ -w "${CONDA_DIR:-}" ] && [ -z "${CONDA_ENVS_PATH:-}${CONDA_ENVS_DIRS:-}" ]; then
+        grep -qs '^envs_dirs' "$HOME/.condarc" || export CONDA_ENVS_PATH="$HOME/.conda/envs"
+    fi
     # An externally managed Python (PEP 668) refuses even to install into the home. With this variable, pip installs
     # there, provided that it cannot write to the system's directories.
     [ -w /usr/local/lib ] || export PIP_BREAK_SYSTEM_PACKAGES="${PIP_BREAK_SYSTEM_PACKAGES:-1}"
     # The user's programs come last, so that they cannot replace the app's own program.
     export CARREL_PERSONAL_PACKAGES=1 PATH="$PATH:${PYTHONUSERBASE:-$HOME/.local}/bin"
+    # Login shells restore this PATH (editor.sh), and it shows which Python belongs to the app (sitecustomize.py).
+    export CARREL_PATH="$PATH"
     # Notebooks need `pip install` even in a read-only virtual environment. Other apps rely on its isolation.
     [ -z "${CARREL_JUPYTER_SERVER:-}" ] || export CARREL_EXTEND_VENVS=1
 fi

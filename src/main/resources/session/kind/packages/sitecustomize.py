@@ -48,12 +48,48 @@ def is_shared_jupyter_server():  # type: () -> bool
     return bool(os.environ.get("CARREL_JUPYTER_SERVER")) and not program.startswith(site.getuserbase() + os.sep)
 
 
+def is_in_home():  # type: () -> bool
+    return os.path.realpath(sys.prefix).startswith(os.path.realpath(os.path.expanduser("~")) + os.sep)
+
+
+def is_writable_python_of_app():  # type: () -> bool
+    """Packages in such a Python would be lost with the container, or would reach all users of the machine."""
+    # A conda installation keeps its other environments in `envs`.
+    programs = {os.path.join(prefix, "bin") for prefix in (sys.prefix, sys.prefix.split("/envs/")[0])}
+    return (
+        not programs.isdisjoint(os.environ.get("CARREL_PATH", "").split(os.pathsep))
+        and os.access(sys.prefix, os.W_OK)
+        and not is_in_home()
+        # A user's login script may activate the user's own environment on another file system, such as /scratch.
+        and os.stat(sys.prefix).st_dev == os.stat("/").st_dev
+    )
+
+
+def send_pip_to_home():  # type: () -> None
+    """pip installs into the home if os.access() says that site-packages is read-only.
+
+    PIP_USER=1 would break --target, --prefix and the virtual environments of child processes.
+    """
+    if not os.path.basename(getattr(sys, "argv", [""])[0]).startswith(("pip", "-m")) or "install" not in sys.argv:
+        return
+    access = os.access
+
+    def access_for_pip(path, mode, **options):  # type: (str, int, bool) -> bool
+        is_refused = mode == os.W_OK and "pip" in sys.modules and path in site.getsitepackages()
+        return not is_refused and access(path, mode, **options)
+
+    setattr(os, "access", access_for_pip)
+
+
 def order_packages():  # type: () -> None
     is_virtual = sys.prefix != sys.base_prefix
-    if is_virtual and os.path.realpath(sys.prefix).startswith(os.path.realpath(os.path.expanduser("~")) + os.sep):
+    if is_virtual and is_in_home():
         return  # The user's own virtual environment stays isolated.
     is_isolated = is_virtual and not site.ENABLE_USER_SITE
     may_extend = bool(os.environ.get("CARREL_EXTEND_VENVS")) and not os.access(sys.prefix, os.W_OK)
+    if is_writable_python_of_app():
+        may_extend = True
+        send_pip_to_home()
     personal = personal_paths() if may_extend or not is_isolated else []
     environment = environment_paths()
     if is_shared_jupyter_server():

@@ -22,6 +22,7 @@ if [ -d "${target%/*}/../conda-meta" ]; then
     program=$target
     mkdir -p "$runtime/bin" && ln -sf "${program%/*}/node" "$runtime/bin/node" || exit 1
     PATH=$runtime/bin:$PATH
+    export CARREL_PATH="$PATH"
 fi
 
 # The conda package would otherwise install extensions in its own directory, where users cannot write.

@@ -40,6 +40,7 @@ public @interface Needs {
         HAPROXY("HAProxy"),
         PERL("Perl"),
         PYTHON("Python"),
+        PIP("Debian's pip package"),
         DJANGO("Debian's Django package"),
         GIT("Git"),
         SSH_SERVER("dropbear and ssh"),

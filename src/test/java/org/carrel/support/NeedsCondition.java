@@ -65,6 +65,7 @@ final class NeedsCondition implements ExecutionCondition {
             case HAPROXY -> exists("/usr/sbin/haproxy");
             case PERL -> exists("/usr/bin/perl");
             case PYTHON -> exists("/usr/bin/python3");
+            case PIP -> exists("/usr/lib/python3/dist-packages/pip");
             case DJANGO -> exists("/usr/lib/python3/dist-packages/django");
             case GIT -> exists("/usr/bin/git");
             case SSH_SERVER -> exists("/usr/sbin/dropbear") && exists("/usr/bin/ssh");

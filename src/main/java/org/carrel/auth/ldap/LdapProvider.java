@@ -151,7 +151,11 @@ public final class LdapProvider implements PasswordProvider {
         String name = entry.getAttributeValue(userSearch.usernameAttribute());
         if (name == null)
             throw unreadable(entry, userSearch.usernameAttribute(), "set `username` to a different attribute");
-        return new Claims(subject, name, Optional.of(LdapGroupSearch.of(entry, userSearch, time)));
+        return new Claims(
+                subject,
+                name,
+                Optional.of(LdapGroupSearch.of(entry, userSearch, time)),
+                LdapUserSearch.authorOf(entry));
     }
 
     private static String idOf(SearchResultEntry entry, List<String> attributes) throws LDAPException {

@@ -13,8 +13,11 @@ import com.unboundid.ldap.sdk.SearchScope;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.config.LdapSettings;
+import org.carrel.domain.user.Author;
 import org.carrel.domain.user.Subject;
 
 /// Finds user entries in an LDAP directory. To prevent injection, user input is passed only as a filter value, and is
@@ -76,6 +79,11 @@ record LdapUserSearch(LdapSettings settings, LdapServerKind kind, LDAPConnection
                 : search(Filter.createEqualityFilter(usernameAttribute(), name));
     }
 
+    static Author authorOf(SearchResultEntry entry) {
+        UnaryOperator<String> value = name -> Objects.requireNonNullElse(entry.getAttributeValue(name), "");
+        return new Author(value.apply("displayName"), value.apply("mail")).or(new Author(value.apply("cn"), ""));
+    }
+
     String usernameAttribute() {
         return settings.username().orElse(kind.usernameAttribute());
     }
@@ -128,6 +136,7 @@ record LdapUserSearch(LdapSettings settings, LdapServerKind kind, LDAPConnection
     private List<SearchResultEntry> entries(Filter filter) throws LDAPException {
         List<String> wanted = new ArrayList<>(LdapAccountState.ATTRIBUTES);
         wanted.addAll(LdapGroupSearch.ATTRIBUTES);
+        wanted.addAll(List.of("displayName", "cn", "mail"));
         wanted.add(usernameAttribute());
         wanted.addAll(idAttributes());
         try {

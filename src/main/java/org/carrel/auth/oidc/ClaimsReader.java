@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.config.OidcSettings;
+import org.carrel.domain.user.Author;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.Subject;
 
@@ -33,7 +34,7 @@ record ClaimsReader(OidcSettings settings) {
                         + settings.username() + "`; add the claim at the provider, or set `username`"
                         + " to one of the claims that the provider sent: "
                         + claims.all().keySet()));
-        return new Claims(subject, name, lacksGroups(claims) ? Optional.of(Set.of()) : groups(claims));
+        return new Claims(subject, name, lacksGroups(claims) ? Optional.of(Set.of()) : groups(claims), author(claims));
     }
 
     /// Reads the claims after a token refresh. The user already exists, so no name is required.
@@ -41,7 +42,18 @@ record ClaimsReader(OidcSettings settings) {
     ///     12.2). Without an ID token, missing groups are treated as unknown rather than empty
     Claims atRefresh(Subject subject, UserClaims claims, boolean hasIdToken) {
         return new Claims(
-                subject, subject.id(), hasIdToken && lacksGroups(claims) ? Optional.of(Set.of()) : groups(claims));
+                subject,
+                subject.id(),
+                hasIdToken && lacksGroups(claims) ? Optional.of(Set.of()) : groups(claims),
+                author(claims));
+    }
+
+    /// Source of the claims' names: OpenID Connect Core 1.0, section 5.1.
+    private static Author author(UserClaims claims) {
+        String parts = claims.text("given_name").orElse("") + " "
+                + claims.text("family_name").orElse("");
+        return new Author(
+                claims.text("name").orElse(parts), claims.trustedEmail().orElse(""));
     }
 
     private Optional<Set<String>> groups(UserClaims claims) {

@@ -76,6 +76,7 @@ public final class ProviderEnrolments implements Enrolments, AlertSource {
                     user.with(provided(user, claims, refreshToken)).seen(currentHour());
             if (before.equals(Optional.of(after)) || registry.replace(before, after)) {
                 if (!mapping(claims).equals(GroupMapping.NONE)) missingGroups.recordSignIn(name.get(), claims);
+                registry.profiles().recordProvided(after.id(), claims.author());
                 return new Enrolled.Accepted(UserRegistry.account(after));
             }
         }

@@ -142,7 +142,10 @@ final class ProviderUserChecks {
             throws IOException, InterruptedException {
         Optional<RegisteredUser> user = Optional.of(original);
         while (user.isPresent() && user.get().provided().equals(original.provided())) {
-            if (change(user.get(), enrolments.provided(user.get(), claims, refreshToken))) return true;
+            if (change(user.get(), enrolments.provided(user.get(), claims, refreshToken))) {
+                registry.profiles().recordProvided(original.id(), claims.author());
+                return true;
+            }
             user = registry.user(original.user()).filter(it -> !it.isRemoved());
         }
         return false;

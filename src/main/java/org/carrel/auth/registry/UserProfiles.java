@@ -7,7 +7,10 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Author;
 import org.carrel.domain.user.UserProfile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Stores the real names and email addresses of accounts. Profiles have their own record type, so that only gateways
 /// receive them.
@@ -16,7 +19,28 @@ public final class UserProfiles {
     static final RecordType<Stored> TYPE =
             RecordType.of("user-profiles", Stored.class, Stored::merged, UserRegistry.MAX_USERS);
 
+    /// The details that identity providers report. They are stored separately, because users can often edit them, and
+    /// an import must not match accounts by such an address.
+    static final RecordType<Provided> PROVIDED_TYPE =
+            RecordType.of("provider-profiles", Provided.class, Provided::merged, UserRegistry.MAX_USERS);
+
+    private static final Logger LOG = LoggerFactory.getLogger(UserProfiles.class);
+
     private final ReplicatedMap<Stored> records;
+    private final ReplicatedMap<Provided> provided;
+
+    record Provided(Latest<Author> author, boolean erased) {
+        static final Provided NONE = new Provided(Latest.initial(Author.UNKNOWN), false);
+        static final Provided ERASED = new Provided(NONE.author, true);
+
+        Provided merged(Provided other) {
+            return erased || other.erased ? ERASED : new Provided(author.merged(other.author), false);
+        }
+
+        Provided with(Author next, String by) {
+            return erased ? this : new Provided(author.set(next, by), false);
+        }
+    }
 
     /// @param erased whether the profile was erased. This is permanent, so that a concurrent import cannot restore
     ///     the details of a removed user
@@ -44,6 +68,7 @@ public final class UserProfiles {
 
     UserProfiles(ReplicatedStore store) throws IOException {
         records = store.map(TYPE);
+        provided = store.map(PROVIDED_TYPE);
     }
 
     public UserProfile of(AccountId account) {
@@ -64,7 +89,26 @@ public final class UserProfiles {
         records.enforce(account.value(), known -> known.orElse(Stored.NONE).mailedAt(time, records.writer()));
     }
 
+    /// Returns the name and address that the account's identity provider last reported.
+    public Author provided(AccountId account) {
+        return provided.get(account.value()).orElse(Provided.NONE).author().value();
+    }
+
+    /// Keeps the values that the provider left out, as it may do in a refreshed token. A failure is only logged,
+    /// because it must not prevent a sign-in.
+    void recordProvided(AccountId account, Author reported) {
+        Author next = reported.or(provided(account));
+        if (next.equals(provided(account))) return;
+        try {
+            provided.update(
+                    account.value(), known -> known.orElse(Provided.NONE).with(next, provided.writer()));
+        } catch (IOException failed) {
+            LOG.warn("could not store a user's name and address account={} cause={}", account, failed.getMessage());
+        }
+    }
+
     void erase(AccountId account) throws IOException {
+        if (provided.get(account.value()).isPresent()) provided.enforce(account.value(), _ -> Provided.ERASED);
         if (records.get(account.value()).isPresent()) records.enforce(account.value(), _ -> Stored.ERASED);
     }
 

@@ -58,7 +58,7 @@ record ClusterUnusedAccounts(Views views, Nodes nodes) implements UnusedAccounts
         return stamps.size() == 1 ? stamps.iterator().next() : Optional.empty();
     }
 
-    private static boolean mayBeGateway(NodeName node, View view) {
+    static boolean mayBeGateway(NodeName node, View view) {
         return Optional.ofNullable(view.others().get(node))
                 .flatMap(OtherNode::hint)
                 .map(hint -> hint.roles().contains(Role.GATEWAY.word()))

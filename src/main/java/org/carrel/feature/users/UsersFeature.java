@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.carrel.auth.Auth;
+import org.carrel.auth.identity.ConfirmedAddresses;
 import org.carrel.auth.identity.RightsByName;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
@@ -14,8 +15,10 @@ import org.carrel.feature.users.api.StudentAccounts;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
+import org.carrel.server.RunningNode;
 import org.carrel.server.UserServices;
 import org.carrel.server.WebServices;
+import org.carrel.session.Authors;
 import org.carrel.web.page.Tab;
 
 /// Lets administrators add and invite users, and import class lists.
@@ -28,6 +31,7 @@ public final class UsersFeature implements Feature {
     @Override
     public void addCalls(NodeProtocol protocol) {
         ClusterUnusedAccounts.addTo(protocol);
+        ClusterAuthors.addTo(protocol);
     }
 
     @Override
@@ -39,6 +43,7 @@ public final class UsersFeature implements Feature {
                 core.administration, core.file, name -> hasRightsByName(node, name, RightsByName::existForNew));
         node.extensions.provide(UnusedAccounts.class, unused);
         return running -> {
+            provideAuthors(node, running);
             UserInvitations invitations = new UserInvitations(
                     auth.signer(),
                     core.administration,
@@ -66,6 +71,15 @@ public final class UsersFeature implements Feature {
                     StudentAccounts.class,
                     new StudentAccountService(imports, unused, InvitationMail.createRecoverySender(node.settings)));
         };
+    }
+
+    private static void provideAuthors(NodeContext node, RunningNode running) {
+        ConfirmedAddresses confirmed =
+                node.extensions.find(ConfirmedAddresses.class).orElse(_ -> "");
+        var stored = new StoredAuthors(node.users.registry, node.users.administration.profiles(), confirmed);
+        var remote = new ClusterAuthors(running.cluster().views, running.cluster().nodes);
+        node.extensions.provide(Authors.class, user -> node.store.isGateway() ? stored.of(user) : remote.of(user));
+        node.extensions.provide(ClusterAuthors.Gateway.class, stored::of);
     }
 
     /// Returns whether anyone with this user name would get existing rights. This can happen because the settings,

@@ -232,7 +232,7 @@ final class LocalUserFiles implements UserFiles {
                         self.uid(),
                         self.gid(),
                         directories.homes().resolve(user.value()),
-                        SystemAccounts.DEFAULT_SHELL)
+                        SystemAccounts.ASSIGNED_SHELL)
                 : account(user, accounts.get());
     }
 

@@ -97,7 +97,7 @@ record ProcessSpec(
 
     /// Validates a session's startup files and returns a copy. At most 16 files of up to 64 KiB each are allowed.
     static Map<String, String> validateFiles(Map<String, String> files) {
-        require(files.size() <= 16, "too many startup files for a session (at most 16): " + files.size());
+        require(files.size() <= 32, "too many startup files for a session (at most 32): " + files.size());
         for (var file : files.entrySet()) {
             require(FILE.matcher(file.getKey()).matches(), "invalid file name: " + file.getKey());
             require(

@@ -37,7 +37,7 @@ record SessionAccounts(SystemAccountMapping rule, Uids uids, Path homes) {
     }
 
     private Account syntheticAccount(Owner user, int uid) {
-        return new Account(user.value(), uid, uid, homes.resolve(user.value()), SystemAccounts.DEFAULT_SHELL);
+        return new Account(user.value(), uid, uid, homes.resolve(user.value()), SystemAccounts.ASSIGNED_SHELL);
     }
 
     /// Returns the path of the user's home. The system account's home is used only if it is below `homes`.

@@ -38,6 +38,8 @@ final class SystemAccounts {
     private static final int SHELL_OFFSET = 40;
     /// The shell of an account whose shell field is empty. Source: passwd(5).
     static final String DEFAULT_SHELL = "/bin/sh";
+    /// The shell of a user who has no system account.
+    static final String ASSIGNED_SHELL = Files.isExecutable(Path.of("/bin/bash")) ? "/bin/bash" : DEFAULT_SHELL;
     /// The results of getpwnam_r(3) that can mean an unknown name: 0, ENOENT, ESRCH, EBADF and EPERM.
     private static final Set<Integer> NOT_FOUND = Set.of(0, 2, 3, 9, 1);
 

@@ -37,6 +37,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.user.Author;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
@@ -54,6 +55,7 @@ import org.carrel.launch.PrivateEnvironment;
 import org.carrel.launch.UserHomes;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.SessionExtras.Pieces;
+import org.carrel.session.kind.EditorEnvironment;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Probe;
@@ -160,6 +162,8 @@ final class SessionStartup {
                     secret,
                     session.key().name());
             Plan plan = SessionPackages.wrap(plan(driver, session, app, site), driver, app, site);
+            if (EditorEnvironment.appliesTo(plan, driver, app))
+                plan = EditorEnvironment.wrap(plan, site, author(session));
             SessionRecord record = initialRecord(session, app, endpoint, secret, signOn, plan);
             Optional<EngineWorkloads> engine = launcher.capability(EngineWorkloads.class);
             if (engine.isPresent()) record = record.launched(engine.get().handleOf(id));
@@ -207,6 +211,10 @@ final class SessionStartup {
             log.error("unexpected error while launching session session={} app={}", id, session.app(), e);
             reportLaunchFailure(session, "could not launch the app " + session.app() + ": " + e.getMessage());
         }
+    }
+
+    private Author author(Session session) throws InterruptedException {
+        return session.owner() instanceof UserId user ? sessionExtras.authors().of(user) : Author.UNKNOWN;
     }
 
     /// Combines the variables and labels from `SessionExtras` with the environment variables that the app needs.

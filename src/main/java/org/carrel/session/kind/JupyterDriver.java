@@ -160,10 +160,6 @@ public final class JupyterDriver implements KindDriver {
     /// Unsupported settings are harmless, with one exception: a server without the socket setting would be
     /// unreachable, so the file makes that server exit.
     private static String configuration(App app, Site site, String socket) {
-        String directory = "root_directory(%s, %s)"
-                .formatted(
-                        pythonLiteral(AppLocation.directory(app)),
-                        pythonLiteral(app.id().value()));
         return HOME_SETUP
                 + """
                 from traitlets.config import Application
@@ -195,7 +191,10 @@ public final class JupyterDriver implements KindDriver {
                 c.FileContentsManager.delete_to_trash = False
                 if not classic:
                     c.FileContentsManager.always_delete_dir = True
-                setattr(server, 'notebook_dir' if classic else 'root_dir', %s)
+                app_directory = %s
+                root = root_directory(app_directory, %s, is_kept=%s)
+                setattr(server, 'notebook_dir' if classic else 'root_dir', root)
+                enter_directory(root, app_directory)
                 c.KernelManager.transport = 'ipc'
                 prepare_kernel_environment()
                 create_r_libraries()
@@ -203,8 +202,17 @@ public final class JupyterDriver implements KindDriver {
                                 pythonLiteral(site.secret().value()),
                                 pythonLiteral(site.prefix() + "/"),
                                 pythonLiteral(socket),
-                                directory)
+                                pythonLiteral(AppLocation.directory(app)),
+                                pythonLiteral(app.id().value()),
+                                isDirectoryKept(app))
                 + framing(app);
+    }
+
+    /// Returns a Python expression that says whether files in the app's directory outlive the session. The download
+    /// of a `source` is deleted after the next revision arrives.
+    private static String isDirectoryKept(App app) {
+        if (app.source().isPresent()) return "False";
+        return app.runsInContainer() ? "is_mounted(app_directory)" : "True";
     }
 
     /// Returns the Jupyter setting that lets other websites embed the app in a frame. The app's settings list the

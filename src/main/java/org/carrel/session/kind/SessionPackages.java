@@ -16,7 +16,7 @@ public final class SessionPackages {
     private static final String SHELL = "/bin/sh";
     private static final String SCRIPT = "packages.sh";
     private static final Map<String, String> FILES =
-            BundledFiles.read("/session/kind/packages/", List.of(SCRIPT, "sitecustomize.py"));
+            BundledFiles.read("/session/kind/packages/", List.of(SCRIPT, "sitecustomize.py", "libraries.R"));
 
     private SessionPackages() {}
     /// Returns the plan unchanged if the session has neither its user's home nor an environment.
@@ -40,7 +40,7 @@ public final class SessionPackages {
     }
 
     /// An image may have no shell, or an entry point that expects other arguments.
-    private static boolean canRunScript(KindDriver.Plan plan, App app) {
+    static boolean canRunScript(KindDriver.Plan plan, App app) {
         return !plan.argv().isEmpty()
                 && (AppLocation.usesLocalPrograms(app) || plan.argv().getFirst().equals(SHELL));
     }

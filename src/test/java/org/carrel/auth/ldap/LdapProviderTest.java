@@ -25,6 +25,7 @@ import org.carrel.auth.AuthenticatorContract;
 import org.carrel.auth.ProviderCheck.UserLookup;
 import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.config.LdapSettings;
+import org.carrel.domain.user.Author;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.support.Needs;
@@ -250,6 +251,7 @@ class LdapProviderTest extends AuthenticatorContract {
                 dn: uid=dora,ou=people,%1$s
                 objectClass: inetOrgPerson
                 cn: Dora
+                mail: dora@lab.example
                 sn: D
                 userPassword: %2$s
                 """.formatted(BASE, PASSWORD));
@@ -260,7 +262,11 @@ class LdapProviderTest extends AuthenticatorContract {
                 .isInstanceOfSatisfying(
                         Status.Active.class,
                         now -> assertThat(now.claims())
-                                .isEqualTo(new Claims(before.subject(), "dorothea", Optional.of(Set.of()))));
+                                .isEqualTo(new Claims(
+                                        before.subject(),
+                                        "dorothea",
+                                        Optional.of(Set.of()),
+                                        new Author("Dora", "dora@lab.example"))));
         slapd.delete("uid=dorothea,ou=people," + BASE);
         assertThat(provider.find(before.subject(), Optional.empty())).isInstanceOf(Status.Disabled.class);
     }

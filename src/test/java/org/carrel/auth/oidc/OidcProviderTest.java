@@ -32,6 +32,7 @@ import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.config.AllowRule;
 import org.carrel.config.OidcSettings;
 import org.carrel.config.ProviderSettings;
+import org.carrel.domain.user.Author;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.Subject;
@@ -115,6 +116,18 @@ class OidcProviderTest {
             assertThat(vouched.claims().username()).isEqualTo("Ada");
             assertThat(vouched.session()).contains("there-1");
         });
+    }
+
+    @Test
+    void reports_the_real_name_and_only_a_verified_address() throws IOException {
+        for (boolean isVerified : List.of(true, false)) {
+            server.tokenFactory = claims -> server.signed(claims.claim("name", "Ada King")
+                    .claim("email", "ada@uni.example")
+                    .claim("email_verified", isVerified)
+                    .build());
+            assertThat(((Verdict.Authenticated) signIn()).claims().author())
+                    .isEqualTo(new Author("Ada King", isVerified ? "ada@uni.example" : ""));
+        }
     }
 
     @Test

@@ -1,7 +1,9 @@
 package org.carrel.auth.registry;
 
 import java.time.Instant;
+import org.carrel.auth.registry.UserProfiles.Provided;
 import org.carrel.auth.registry.UserProfiles.Stored;
+import org.carrel.domain.user.Author;
 import org.carrel.domain.user.UserProfile;
 import org.carrel.support.MergeLaws;
 import org.junit.jupiter.api.Test;
@@ -19,5 +21,15 @@ class UserProfilesTest {
                             default ->
                                 stored.with(new UserProfile(writer, random.nextInt(3) + "@uni.example", ""), writer);
                         }));
+    }
+
+    @Test
+    void the_details_from_providers_merge_in_any_order() {
+        MergeLaws.check(
+                Provided.NONE,
+                Provided::merged,
+                (known, writer, random) -> random.nextInt(20) == 0
+                        ? Provided.ERASED
+                        : known.with(new Author(writer, random.nextInt(3) + "@uni.example"), writer));
     }
 }

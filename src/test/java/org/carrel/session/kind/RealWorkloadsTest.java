@@ -246,6 +246,24 @@ class RealWorkloadsTest {
         assertThat(r.inputReader().readLine()).startsWith(home + "/R/");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Needs(Needs.Thing.JUPYTER)
+    void a_terminal_of_jupyter_is_bash_in_the_home(boolean hasDirectory) throws Exception {
+        Path files = Files.createDirectory(temporary.resolve("lab"));
+        Files.createFile(files.resolve("carrel.yaml"));
+        Path home = Files.createDirectory(temporary.resolve("home"));
+        Files.writeString(home.resolve(".bash_profile"), "pwd >~/new && mv ~/new ~/opened");
+        JupyterDriver driver = new JupyterDriver();
+        List<String> command =
+                Stream.ofNullable(System.getProperty("carrel.jupyter")).toList();
+        App app = KindContract.app(driver, Optional.of(files.toString()).filter(_ -> hasDirectory), command);
+        start(driver, app.with(Map.of("HOME", home.toString())));
+        assertThat(post("/s/" + id + "/api/terminals", "{}")).startsWith("HTTP/1.1 200");
+        Await.until("bash has read its profile", () -> Files.exists(home.resolve("opened")));
+        assertThat(home.resolve("opened")).hasContent(home.toString());
+    }
+
     @Test
     @Needs(Needs.Thing.RMARKDOWN)
     void a_document_in_a_directory_is_rendered_and_served_without_its_source() throws Exception {

@@ -1,6 +1,7 @@
 package org.carrel.session.kind;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.session.kind.ScriptSession.plan;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.user.Author;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the real R and Python through the script that starts a session.
 class SessionPackagesTest {
@@ -26,30 +30,7 @@ class SessionPackagesTest {
     private Path directory;
 
     private List<String> run(String script, Map<String, String> variables) throws Exception {
-        KindDriver.Plan plan = wrap(plan(List.of("/bin/sh", "-ec", script)), driver);
-        for (Map.Entry<String, String> file : plan.files().entrySet())
-            Files.writeString(directory.resolve(file.getKey()), file.getValue());
-        Path home = Files.createDirectories(directory.resolve("home"));
-        ProcessBuilder builder =
-                new ProcessBuilder(plan.argv()).directory(home.toFile()).redirectErrorStream(true);
-        builder.environment().clear();
-        builder.environment()
-                .putAll(Map.of(
-                        "HOME",
-                        home.toString(),
-                        "PATH",
-                        "/usr/bin:/bin",
-                        SessionPackages.PYTHON_ENVIRONMENT,
-                        directory + "/shared"));
-        builder.environment().putAll(variables);
-        Process process = builder.start();
-        List<String> lines = process.inputReader().lines().toList();
-        assertThat(process.waitFor()).as(lines.toString()).isZero();
-        return lines;
-    }
-
-    private static KindDriver.Plan plan(List<String> argv) {
-        return new KindDriver.Plan(argv, Map.of(), "", Map.of(), List.of(), new KindDriver.Probe.Get("/", 200, 200));
+        return new ScriptSession(directory, Author.UNKNOWN).run(script, variables);
     }
 
     private KindDriver.Plan wrap(KindDriver.Plan plan, KindDriver kind) {
@@ -149,5 +130,54 @@ class SessionPackagesTest {
                 .singleElement()
                 .asString()
                 .startsWith(directory + "/home/R/");
+    }
+
+    /// The first line is Rocker's. The second line also ignores the session's variables.
+    @ParameterizedTest
+    @ValueSource(strings = {"R_LIBS=${R_LIBS-'%s'}", "R_LIBS=%s"})
+    @Needs(Needs.Thing.R)
+    void a_personal_package_wins_if_the_image_sets_r_libs(String line) throws Exception {
+        Path site = Files.createDirectory(directory.resolve("site-library"));
+        Path settings = Files.writeString(
+                directory.resolve("Renviron.site"), line.formatted(site) + "\nR_LIBS_SITE=" + site + "\n");
+        Path profile = Files.writeString(directory.resolve("Rprofile.site"), "options(image = 'rocker')\n");
+        var image = Map.of(
+                "R_ENVIRON", settings.toString(), "R_PROFILE", profile.toString(), "R_DEFAULT_PACKAGES", "utils");
+        run("""
+    mkdir tides && touch tides/NAMESPACE
+    printf 'Package: tides\\nVersion: 1.0\\n' >tides/DESCRIPTION
+    R CMD INSTALL --no-test-load -l ../site-library tides
+    printf 'Package: tides\\nVersion: 2.0\\n' >tides/DESCRIPTION
+    Rscript -e 'install.packages("tides", repos = NULL, INSTALL_opts = "--no-test-load")'
+    """, image);
+        assertThat(site.resolve("tides/DESCRIPTION")).content().contains("Version: 1.0");
+        assertThat(run("Rscript -e 'cat(format(packageVersion(\"tides\")), getOption(\"image\"))'", image))
+                .containsExactly("2.0 rocker");
+    }
+
+    /// As in Jupyter's images, the session's uid owns the Python on the PATH, which is not a virtual environment.
+    @Test
+    @Needs(Needs.Thing.PIP)
+    void pip_installs_into_the_home_if_the_python_of_the_image_is_writable() throws Exception {
+        assertThat(run("""
+    library=$(python3 -c 'import os; print(os.path.dirname(os.__file__))')
+    for prefix in ../conda own-conda; do
+        mkdir -p $prefix/bin $prefix/lib $prefix/local/lib/${library##*/}/dist-packages
+        cp /usr/bin/python3 $prefix/bin/python && ln -s $library $prefix/lib/
+    done
+    python3 -m venv --without-pip own-venv
+    mkdir tides-1.dist-info && touch tides.py tides-1.dist-info/RECORD
+    printf 'Metadata-Version: 2.1\\nName: tides\\nVersion: 1\\n' >tides-1.dist-info/METADATA
+    printf 'Wheel-Version: 1.0\\nRoot-Is-Purelib: true\\n' >tides-1.dist-info/WHEEL
+    python3 -m zipfile -c tides-1-py3-none-any.whl tides.py tides-1.dist-info && rm -r tides.py tides-1.dist-info
+    ln -s /usr/lib/python3/dist-packages/pip .
+    export PIP_BREAK_SYSTEM_PACKAGES=1 PIP_NO_INDEX=1 PIP_QUIET=2
+    own-venv/bin/python -m pip install *.whl
+    own-conda/bin/python -m pip install *.whl
+    python -m pip install --target target *.whl
+    python -m pip install *.whl
+    find .. -name tides.py | cut -d / -f 2,3
+    """, Map.of("PATH", directory + "/conda/bin:/usr/bin:/bin")))
+                .containsExactlyInAnyOrder("home/.local", "home/own-venv", "home/own-conda", "home/target");
     }
 }

@@ -49,12 +49,14 @@ public record ReportAddresses(
 
     public Optional<MailAddress> of(UserId user) {
         AccountId account = accounts.idOf(user);
-        String chosen =
-                records.get(account.value()).orElse(Chosen.NONE).address().value();
-        return Stream.of(chosen, listed.apply(account), user.value())
+        return Stream.of(confirmed(account), listed.apply(account), user.value())
                 .filter(MailAddress::isWellFormed)
                 .findFirst()
                 .map(MailAddress::new);
+    }
+
+    String confirmed(AccountId account) {
+        return records.get(account.value()).orElse(Chosen.NONE).address().value();
     }
 
     /// Returns the code with which this user can confirm the address.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.auth.identity.ConfirmedAddresses;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.base.OnDemandLoop;
 import org.carrel.base.http.Routes;
@@ -32,6 +33,7 @@ public final class ReportsStartup {
         var subscriptions = new Subscriptions(apps.attach(node.store.map(Subscriptions.TYPE)), users);
         var addresses = new ReportAddresses(
                 node.store.map(ReportAddresses.TYPE), users, users::emailOf, node.users.auth.signer(), node.time);
+        node.extensions.provide(ConfirmedAddresses.class, addresses::confirmed);
         var notices = apps.attach(node.store.map(ReportMail.TYPE));
         Optional<MailSettings> server = node.settings.operations().mail();
         Optional<ReportMail> mail = Optional.empty();

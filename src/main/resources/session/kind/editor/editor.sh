@@ -1,0 +1,63 @@
+#!/bin/sh
+# Prepares the shell and Git for an editor's terminals, and then runs the session's command (EditorEnvironment).
+#   editor.sh COMMAND...
+# No failure here may prevent the start, because a user with a full or damaged home needs a session to repair it.
+carrel_directory=${0%/*}
+
+# create_file PATH PRINTER
+# An existing file belongs to the user. A full disk must not leave an empty file, which would count as existing.
+create_file() {
+    [ ! -e "$1" ] && [ ! -L "$1" ] || return
+    "$2" >"$1.$$" && mv -n "$1.$$" "$1"
+    rm -f "$1.$$"
+}
+
+print_bash_profile() {
+    cat <<'END'
+# Carrel created this file, and will not change it again.
+
+# Restore the session's PATH, which /etc/profile replaces on some systems.
+PATH=${CARREL_PATH:+$CARREL_PATH:}$PATH
+
+# Bash skips these files because .bash_profile exists.
+if [ -r ~/.bash_login ]; then . ~/.bash_login; elif [ -r ~/.profile ]; then . ~/.profile; fi
+END
+    # An existing profile decides for itself whether to read .bashrc.
+    [ -e "$HOME/.bash_login" ] || [ -e "$HOME/.profile" ] || echo 'if [ -r ~/.bashrc ]; then . ~/.bashrc; fi'
+}
+
+print_bashrc() {
+    cat <<'END'
+# Carrel created this file, and will not change it again.
+case $- in *i*) ;; *) return ;; esac
+if [ -r /etc/bashrc ]; then . /etc/bashrc; fi
+
+# Show the working directory in the prompt.
+case $PS1 in *'\w'* | *'\W'*) ;; *) PS1='$USER:\w\$ ' ;; esac
+
+# Keep the history of all terminals.
+shopt -s histappend
+END
+}
+
+# Git's system level has the lowest precedence. Within it, the machine's own file comes last and therefore wins.
+add_git_defaults() {
+    # The location of the machine's file depends on how Git was built.
+    carrel_machine=$(GIT_EDITOR='printf %s' git config --system --edit) || carrel_machine=/etc/gitconfig
+    for carrel_file in "$carrel_directory/git-author" "$carrel_machine"; do
+        # Git ignores an unreadable system file, but fails on an unreadable included file.
+        [ -r "$carrel_file" ] || continue
+        git config --file "$carrel_directory/tmp/.gitconfig" --add include.path "$carrel_file" || return
+    done
+    export GIT_CONFIG_SYSTEM="$carrel_directory/tmp/.gitconfig"
+}
+
+case ${SHELL:-} in */nologin | */false) SHELL= ;; esac
+command -v "${SHELL:-}" >/dev/null || SHELL=$(command -v bash) || SHELL=/bin/sh
+export SHELL
+
+create_file "$HOME/.bash_profile" print_bash_profile 2>/dev/null
+create_file "$HOME/.bashrc" print_bashrc 2>/dev/null
+[ ! -f "$carrel_directory/git-author" ] || add_git_defaults </dev/null 2>/dev/null
+
+exec "$@"
