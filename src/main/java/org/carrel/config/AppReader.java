@@ -599,7 +599,12 @@ public final class AppReader {
 
     /// Derives a title from a name. For example, `old-faithful` becomes "Old faithful".
     static String titleOf(String name) {
-        String title = name.replace('-', ' ').replace('_', ' ').strip();
+        String title = name.replace('-', ' ')
+                .replace('_', ' ')
+                .strip()
+                .replaceAll("\\brstudio\\b", "RStudio")
+                .replaceAll("\\bjupyterlab\\b", "JupyterLab")
+                .replaceAll("\\bvscode\\b", "VS Code");
         return title.substring(0, 1).toUpperCase(java.util.Locale.ROOT) + title.substring(1);
     }
 }

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class InstalledPrograms {
     private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(30);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final List<String> DEFAULT_DIRECTORIES = List.of("/usr/local/bin", "/usr/bin", "/bin");
+    /// The `PATH` of sessions.
+    private static final List<String> DEFAULT_DIRECTORIES =
+            List.of("/usr/local/bin", "/usr/bin", "/bin", "/usr/local/sbin", "/usr/sbin", "/sbin");
 
     private static final Predicate<Packages> NEEDS_SHINY =
             packages -> packages.library().isPresent();
@@ -53,9 +55,11 @@ final class InstalledPrograms {
             "Rserve/Meta/package.rds",
             "Rserve/libs/Rserve");
 
-    private static final InstalledPrograms THIS_MACHINE = new InstalledPrograms(DEFAULT_DIRECTORIES);
+    private static final InstalledPrograms THIS_MACHINE =
+            withOwnPath(System.getenv().getOrDefault("PATH", ""));
 
     private final List<String> directories;
+    private final List<String> ownDirectories;
     private @Nullable Packages packages;
     private final LongSupplier nanoTime;
     private long checkedAt;
@@ -66,6 +70,11 @@ final class InstalledPrograms {
     }
 
     InstalledPrograms(List<String> directories, LongSupplier nanoTime) {
+        this(directories, List.of(), nanoTime);
+    }
+
+    private InstalledPrograms(List<String> directories, List<String> ownDirectories, LongSupplier nanoTime) {
+        this.ownDirectories = ownDirectories;
         this.nanoTime = nanoTime;
         this.directories = List.copyOf(directories);
     }
@@ -74,21 +83,24 @@ final class InstalledPrograms {
         return THIS_MACHINE;
     }
 
-    /// Returns an instance that searches this process's `PATH` and then the given directories.
-    static InstalledPrograms onPathAnd(List<String> directories) {
-        List<String> all = new ArrayList<>();
-        for (String directory :
-                Optional.ofNullable(System.getenv("PATH")).orElse("").split(":"))
-            if (directory.startsWith("/")) all.add(directory);
-        all.addAll(directories);
-        return new InstalledPrograms(all);
+    /// @param path the `PATH` of Carrel's own process, which sessions do not inherit
+    static InstalledPrograms withOwnPath(String path) {
+        List<String> own =
+                Stream.of(path.split(":", -1)).filter(it -> it.startsWith("/")).toList();
+        return new InstalledPrograms(DEFAULT_DIRECTORIES, own, System::nanoTime);
     }
 
+    /// Returns whether a session can run the program by its name.
     boolean has(String program) {
-        return find(program).isPresent();
+        return findIn(directories, program).isPresent();
     }
 
+    /// Searches the `PATH` of sessions, and then Carrel's own.
     Optional<Path> find(String program) {
+        return findIn(directories, program).or(() -> findIn(ownDirectories, program));
+    }
+
+    private static Optional<Path> findIn(List<String> directories, String program) {
         return directories.stream()
                 .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)

@@ -61,7 +61,7 @@ public final class JupyterDriver implements KindDriver {
     private final InstalledPrograms extraPrograms;
 
     public JupyterDriver() {
-        this(InstalledPrograms.ofThisMachine(), InstalledPrograms.onPathAnd(EXTRA_DIRECTORIES));
+        this(InstalledPrograms.ofThisMachine(), new InstalledPrograms(EXTRA_DIRECTORIES));
     }
 
     JupyterDriver(InstalledPrograms installedPrograms) {

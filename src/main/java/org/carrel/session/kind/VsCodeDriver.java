@@ -75,8 +75,10 @@ public final class VsCodeDriver implements KindDriver {
                 argv, environment, AppLocation.directory(app), FILES, List.of(), new Probe.Get("/healthz", 200, 200));
     }
 
-    private static List<String> command(App app) {
-        return app.command().isEmpty() ? List.of(PROGRAM) : app.command();
+    private List<String> command(App app) {
+        if (!app.command().isEmpty()) return app.command();
+        if (!AppLocation.usesLocalPrograms(app) || installedPrograms.has(PROGRAM)) return List.of(PROGRAM);
+        return List.of(installedPrograms.find(PROGRAM).map(Path::toString).orElse(PROGRAM));
     }
 
     @Override

@@ -113,7 +113,7 @@ public record DemoSettings(Settings settings, String password) {
     /// @param port this node's HTTP port, or 0 for any free port
     /// @param password the accounts' password, or empty to generate four random words
     /// @param defaultPaths the current user's default paths, under which the demo stores its files
-    /// @param jupyter whether Jupyter can run on this machine
+    /// @param hasEditors whether to add the editors; the demo later leaves out those that are not installed
     /// @throws IllegalArgumentException if the password is too short or too long
     public static DemoSettings of(
             DemoNode node,
@@ -121,7 +121,7 @@ public record DemoSettings(Settings settings, String password) {
             Optional<String> password,
             DefaultPaths defaultPaths,
             MachineSize machine,
-            boolean jupyter) {
+            boolean hasEditors) {
         String secret = password.orElseGet(DemoSettings::newPassword);
         if (secret.length() < MIN_PASSWORD_LENGTH || secret.length() > MAX_PASSWORD_LENGTH)
             throw new IllegalArgumentException(
@@ -129,7 +129,7 @@ public record DemoSettings(Settings settings, String password) {
         DefaultPaths own = defaultPaths.demo(node.name());
         DefaultPaths common = defaultPaths.demo(FIRST_NODE);
         List<App> apps = new ArrayList<>();
-        if (jupyter) apps.add(notebook());
+        if (hasEditors) apps.addAll(List.of(rstudio(), notebook(), vscode()));
         apps.add(hello());
         Settings settings = new Settings(
                 new Settings.Http(
@@ -202,6 +202,26 @@ public record DemoSettings(Settings settings, String password) {
                 "jupyter",
                 "Notebook",
                 "Jupyter with the R kernel: text, code and plots on one page.",
+                List.of(),
+                1L << 30);
+    }
+
+    private static App rstudio() {
+        return app(
+                "rstudio",
+                "rstudio",
+                "RStudio",
+                "The R editor. Your objects are back in your next session.",
+                List.of(),
+                1L << 30);
+    }
+
+    private static App vscode() {
+        return app(
+                "vscode",
+                "vscode",
+                "VS Code",
+                "A code editor with a terminal, Git and extensions.",
                 List.of(),
                 1L << 30);
     }

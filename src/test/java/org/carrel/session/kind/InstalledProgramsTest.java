@@ -40,4 +40,17 @@ class InstalledProgramsTest {
         Files.createDirectories(directory.resolve("site/shiny"));
         assertThat(problemAfter.apply(Duration.ofSeconds(30))).isEmpty();
     }
+
+    @Test
+    void a_program_on_the_path_of_carrel_is_found_but_cannot_run_by_its_name(@TempDir Path tools) throws Exception {
+        Path program = Files.createSymbolicLink(tools.resolve("an-editor"), Path.of("/bin/true"));
+        InstalledPrograms installed = InstalledPrograms.withOwnPath(":relative:" + tools);
+        assertThat(installed.find("an-editor")).contains(program);
+        assertThat(installed.has("an-editor")).isFalse();
+    }
+
+    @Test
+    void the_sbin_directories_are_searched_because_sessions_have_them() {
+        assertThat(InstalledPrograms.withOwnPath("").has("nologin")).isTrue();
+    }
 }

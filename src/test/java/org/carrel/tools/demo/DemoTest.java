@@ -45,7 +45,7 @@ class DemoTest {
         assertThat(settings.http().listen()).allMatch(Settings.Listen::isLoopback);
         assertThat(settings.catalog().apps())
                 .extracting(app -> app.id().value())
-                .containsExactly("notebook", "hello");
+                .containsExactly("rstudio", "notebook", "vscode", "hello");
         assertThat(DefaultPaths.of(Map.of("XDG_STATE_HOME", "/s"), "/root", true)
                         .demo("n1")
                         .state())
