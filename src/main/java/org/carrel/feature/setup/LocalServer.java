@@ -2,8 +2,11 @@ package org.carrel.feature.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.BindException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,8 @@ import org.carrel.web.api.RevisionStatus;
 /// @param previous the addresses on which Carrel listened before the setup, or none if the old settings are invalid
 record LocalServer(
         Settings settings, List<Settings.Listen> previous, FeatureSet features, CommandEnvironment environment) {
+    private static final String TEST_SESSION = "setup-test";
+
     static SystemService requireService() throws IOException {
         if (!Privileges.isRoot()) throw new IOException("only root can set up a server; run: sudo carrel setup");
         return SystemService.ofThisMachine()
@@ -55,6 +60,30 @@ record LocalServer(
         return ApiClient.anonymous(new ServerAddress.Local(StateDirectory.localSocket(settings)));
     }
 
+    /// Returns whether the server has a host name or a user. A newly installed package has neither.
+    boolean isSetUp() {
+        try {
+            return !settings.http().hosts().isEmpty()
+                    || !client().list(ApiProtocol.USERS, JsonNode.class).isEmpty();
+        } catch (IOException notRunning) {
+            return false;
+        }
+    }
+
+    /// Starts a session as the user of the local socket, waits until it is ready, and stops it.
+    void testApp(String app) throws IOException {
+        // The session's address is useless once the session has stopped.
+        PrintStream discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        run(
+                discarded,
+                "could not start the app " + app + "; see the guide page troubleshooting.md",
+                "start",
+                app,
+                "--name",
+                TEST_SESSION);
+        run(discarded, "could not stop the test session", "stop", app, "--name", TEST_SESSION, "--yes");
+    }
+
     /// Starts or reloads the service, and waits until it responds. Sessions keep running.
     void reload() throws IOException, InterruptedException {
         SystemService service = requireService();
@@ -71,6 +100,11 @@ record LocalServer(
         if (!client().get(RevisionStatus.PATH, RevisionStatus.class).restart().isEmpty()) reload();
     }
 
+    /// Without a revision, each node of a cluster reads its own files, and those must not be replaced.
+    void applyIfShared() throws IOException, InterruptedException {
+        if (!client().get(RevisionStatus.PATH, RevisionStatus.class).state().equals(RevisionStatus.NONE)) apply();
+    }
+
     /// Orders again at once if the last order failed, because the administrator may have fixed the cause.
     void awaitCertificate() throws IOException {
         JsonNode status = client().get(ApiProtocol.ROOT + "/certificate", JsonNode.class);
@@ -82,9 +116,13 @@ record LocalServer(
     }
 
     private void run(String failure, String... arguments) throws IOException {
+        run(environment.out(), failure, arguments);
+    }
+
+    private void run(PrintStream output, String failure, String... arguments) throws IOException {
         // Root's own variables and saved token could refer to another server.
         CommandEnvironment local = new CommandEnvironment(
-                environment.out(),
+                output,
                 environment.err(),
                 Map.of(),
                 Path.of("/nonexistent"),

@@ -1,6 +1,9 @@
 package org.carrel.feature.setup;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -10,6 +13,8 @@ import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.config.Configuration;
 import org.carrel.config.Settings;
+import org.carrel.config.SettingsCheck;
+import org.carrel.domain.app.App;
 import org.carrel.domain.user.UserId;
 import org.carrel.server.FeatureSet;
 import picocli.CommandLine.Command;
@@ -22,13 +27,21 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
-            "Set up a first server: HTTPS, an administrator, and R or Jupyter.",
+            "Set up a first server: HTTPS, an administrator, and R, Jupyter or RStudio.",
             "The command asks for each answer that no option gives, and shows a summary before it changes anything."
         },
-        footer = {"", "Example:", "  sudo carrel setup"})
+        footer = {
+            "",
+            "Example:",
+            "  sudo carrel setup",
+            "  sudo carrel setup --install rstudio  add RStudio to a server that is set up"
+        })
 final class SetupCommand extends ConsoleCommand {
     @Mixin
     SetupQuestions questions = new SetupQuestions();
+
+    @Mixin
+    RStudioQuestions rstudioQuestions = new RStudioQuestions();
 
     @Option(names = "--yes", description = "Skip the confirmation prompt. This does not accept any terms.")
     boolean yes;
@@ -38,28 +51,80 @@ final class SetupCommand extends ConsoleCommand {
 
     private final FeatureSet features;
     private final Supplier<Configuration> configuration;
+    private final Path root;
 
-    SetupCommand(FeatureSet features, Supplier<Configuration> configuration) {
+    /// @param root the root of the file system in which to look for RStudio Server
+    SetupCommand(FeatureSet features, Supplier<Configuration> configuration, Path root) {
         this.features = features;
         this.configuration = configuration;
+        this.root = root;
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException, CommandException {
         if (!dryRun) LocalServer.requireService();
         Prompter prompter = new Prompter(environment());
-        SetupAnswers answers = questions.ask(prompter);
-        SetupPlan plan = SetupPlan.of(answers, configuration.get(), line -> println("      " + line));
-        List<Settings.Listen> previous =
+        Optional<LocalServer> current =
                 configuration.get().load() instanceof Configuration.Loaded.Usable(var old, var _)
-                        ? old.http().listen()
-                        : List.of();
-        LocalServer server = new LocalServer(plan.settings(), previous, features, environment());
-        List<SetupPlan.Step> steps = plan.steps(server);
-        printSummary(plan, steps);
-        if (dryRun) return ExitCode.OK.code();
+                        ? Optional.of(new LocalServer(old, old.http().listen(), features, environment()))
+                        : Optional.empty();
+        if (questions.namesOnlySoftware()
+                && current.filter(LocalServer::isSetUp).isPresent()) addSoftware(prompter, current.orElseThrow());
+        else setUp(prompter, current.map(LocalServer::previous).orElse(List.of()));
+        return ExitCode.OK.code();
+    }
 
+    private void setUp(Prompter prompter, List<Settings.Listen> previous)
+            throws IOException, InterruptedException, CommandException {
+        SetupAnswers answers = questions.ask(prompter);
+        SetupPlan plan = SetupPlan.of(answers, configuration.get(), this::printProgress);
+        LocalServer server = new LocalServer(plan.settings(), previous, features, environment());
+        List<SetupPlan.Step> steps =
+                planSoftware(prompter, answers.software(), server).around(plan.steps(server), server);
+        printSummary(plan, steps);
+        if (dryRun) return;
         server.requireFreePorts();
+        confirmAndRun(
+                prompter,
+                steps,
+                () -> printResult(plan, new FirstAdministrator(server.client(), answers.administrator()).ensure()));
+    }
+
+    /// Leaves the settings file and the users as they are.
+    private void addSoftware(Prompter prompter, LocalServer server)
+            throws IOException, InterruptedException, CommandException {
+        List<SetupPlan.Step> start = new ArrayList<>(List.of(new SetupPlan.Step("Reload Carrel", server::reload)));
+        List<String> warnings = List.of();
+        Path key = server.settings().cluster().key();
+        if (Files.exists(key)) {
+            SetupPlan.requireFirstServer(key);
+            start.add(new SetupPlan.Step(
+                    "Apply the settings and apps, if the cluster shares them", server::applyIfShared));
+            warnings = List.of(SetupMessages.APPLY_WARNING, "install the software on the other nodes yourself");
+        }
+        List<SetupPlan.Step> steps =
+                planSoftware(prompter, questions.askSoftware(prompter), server).around(start, server);
+        printList("Steps:", steps.stream().map(SetupPlan.Step::title).toList());
+        printList("Warnings:", warnings);
+        if (server.settings().http().contentDomain().isEmpty())
+            printList("Path mode:", SetupMessages.PATH_MODE.lines().toList());
+        if (!dryRun)
+            confirmAndRun(
+                    prompter,
+                    steps,
+                    () -> println("\nCarrel is running at " + server.settings().portal()));
+    }
+
+    private SoftwarePlan planSoftware(Prompter prompter, List<Software> chosen, LocalServer server)
+            throws IOException, InterruptedException, CommandException {
+        List<App> apps = SettingsCheck.apps(server.settings(), configuration.get());
+        var rstudio = new RStudioServer(root, environment().variable("PATH").orElse(""));
+        return new SoftwarePlan(
+                chosen, rstudioQuestions.ask(prompter, chosen, rstudio, apps), apps, this::printProgress);
+    }
+
+    private void confirmAndRun(Prompter prompter, List<SetupPlan.Step> steps, SetupPlan.Action finish)
+            throws InterruptedException, CommandException {
         if (!prompter.askYesOrNo("--yes", yes ? Optional.of(true) : Optional.empty(), "Make these changes?"))
             throw new CommandException(
                     ExitCode.FAILED,
@@ -71,8 +136,7 @@ final class SetupCommand extends ConsoleCommand {
                         + steps.get(index).title());
                 steps.get(index).action().run();
             }
-            printResult(plan, new FirstAdministrator(server.client(), answers.administrator()).ensure());
-            return ExitCode.OK.code();
+            finish.run();
         } catch (IOException failed) {
             throw new CommandException(
                     ExitCode.FAILED,
@@ -80,6 +144,10 @@ final class SetupCommand extends ConsoleCommand {
                             + "\nAfter you fix the cause, repeat the setup with the same answers:\n  "
                             + prompter.commandLine() + " --yes");
         }
+    }
+
+    private void printProgress(String line) {
+        println("      " + line);
     }
 
     private void printSummary(SetupPlan plan, List<SetupPlan.Step> steps) {

@@ -1,5 +1,6 @@
 package org.carrel.feature.setup;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.cli.CommandGroup;
@@ -16,7 +17,7 @@ public final class SetupFeature implements Feature {
                 "setup",
                 CommandGroup.SERVER,
                 5,
-                () -> new SetupCommand(features, () -> features.configuration(Optional.empty()))));
+                () -> new SetupCommand(features, () -> features.configuration(Optional.empty()), Path.of("/"))));
     }
 
     @Override

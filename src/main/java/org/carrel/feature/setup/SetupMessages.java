@@ -16,8 +16,21 @@ final class SetupMessages {
             HTTPS""";
 
     static final String SOFTWARE_QUESTION = """
-            Carrel can install R with Shiny, and Jupyter, each with a first app.
-            Install (r, jupyter, r,jupyter or none)""";
+            Carrel can install R with Shiny, Jupyter and RStudio, each with a first app.
+            Install (r, jupyter, rstudio, a list such as r,rstudio, or none)""";
+
+    static final String RSTUDIO_PACKAGE_QUESTION = """
+            RStudio Server is not installed. Download its package for this system from
+            https://posit.co/download/rstudio-server/
+            Path of the .deb file""";
+
+    static final String RSTUDIO_SERVICE_QUESTION = """
+            RStudio Server's own service lets system accounts sign in on port 8787, without
+            Carrel. Carrel does not need the service. Turning it off disconnects its users.
+            Turn off the service?""";
+
+    static final String APPLY_WARNING =
+            "this machine's settings and apps will replace those of all other nodes in the cluster";
 
     static final String HOOK_QUESTION = """
             A wildcard certificate requires a DNS hook, a program that creates TXT records

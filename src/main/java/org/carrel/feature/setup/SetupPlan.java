@@ -2,7 +2,6 @@ package org.carrel.feature.setup;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.time.Instant;
@@ -25,7 +24,6 @@ import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsEdit;
 import org.carrel.server.host.ServiceAccount;
-import org.carrel.server.host.SystemPackages;
 
 /// The changes that a set of answers requires on this machine.
 /// @param settings the settings as they will be after the edit
@@ -54,25 +52,23 @@ record SetupPlan(
             warnings.addAll(certificateWarnings(ServerKey.read(files.certificate(), files.key()), answers.names()));
         Path key = settings.cluster().key();
         if (Files.exists(key)) {
-            if (!ClusterKey.open(key).canSign())
-                throw new IOException("this machine has joined a cluster; change the settings on the first server");
+            requireFirstServer(key);
             if (!answers.cluster())
                 throw new IOException("this machine already has a cluster key in " + key + "; use --cluster");
-            warnings.add("this machine's settings and apps will replace those of all other nodes in the cluster");
+            warnings.add(SetupMessages.APPLY_WARNING);
             if (!edit.difference().isEmpty())
                 warnings.add("afterwards, run `systemctl reload carrel` on each of the other nodes");
         }
         return new SetupPlan(answers, edit, settings, warnings, progress);
     }
 
+    static void requireFirstServer(Path key) throws IOException {
+        if (!ClusterKey.open(key).canSign())
+            throw new IOException("this machine has joined a cluster; change the settings on the first server");
+    }
+
     List<Step> steps(LocalServer server) {
         List<Step> steps = new ArrayList<>();
-        List<String> packages = Software.packages(answers.software());
-        if (!packages.isEmpty()) steps.add(new Step("Install " + String.join(", ", packages), () -> install(packages)));
-        Path apps = settings.storage().appsDirectory();
-        for (Software software : answers.software())
-            if (!hasApp(software.app))
-                steps.add(new Step("Add the app " + apps.resolve(software.app), () -> software.addApp(apps)));
         if (answers.https() instanceof SetupAnswers.OwnFiles files)
             steps.add(new Step(
                     "Copy the certificate and its key to " + edit.file().getParent(), () -> copy(files)));
@@ -91,20 +87,6 @@ record SetupPlan(
         if (answers.https() instanceof SetupAnswers.Automatic)
             steps.add(new Step("Wait for the certificate", server::awaitCertificate));
         return steps;
-    }
-
-    private boolean hasApp(String name) {
-        return Files.exists(settings.storage().appsDirectory().resolve(name), LinkOption.NOFOLLOW_LINKS)
-                || settings.catalog().apps().stream()
-                        .anyMatch(app -> app.id().toString().equals(name));
-    }
-
-    private void install(List<String> packages) throws IOException, InterruptedException {
-        SystemPackages.Tools tools = SystemPackages.machine(progress);
-        if (!tools.has("apt-get"))
-            throw new IOException("this system has no apt-get; install the software yourself, and use --install none");
-        int status = new SystemPackages(tools, progress).install(packages);
-        if (status != 0) throw new IOException("apt-get install failed with exit status " + status);
     }
 
     /// Carrel uses copies, because it often cannot read the originals after it drops root privileges.

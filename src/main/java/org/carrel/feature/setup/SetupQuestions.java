@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.ValueParsers;
 import org.carrel.cli.CommandException;
@@ -43,7 +44,7 @@ final class SetupQuestions {
     @Option(
             names = "--install",
             paramLabel = "LIST",
-            description = "Software to install: r, jupyter, r,jupyter or none.")
+            description = "Software to install: r, jupyter, rstudio, a list such as r,rstudio, or none.")
     Optional<String> install = Optional.empty();
 
     @Option(names = "--cluster", negatable = true, description = "Whether more machines will follow.")
@@ -154,12 +155,25 @@ final class SetupQuestions {
         };
         UserId user = prompter.ask(
                 "--admin", administrator, "User name of the first administrator", "", SetupQuestions::user);
-        List<Software> software =
-                prompter.ask("--install", install, SetupMessages.SOFTWARE_QUESTION, "r", Software::parse);
+        List<Software> software = askSoftware(prompter);
         boolean isCluster = prompter.askYesOrNo(
                 "--cluster or --no-cluster", Optional.ofNullable(cluster), "Will you add more machines?");
         prompter.remember(isCluster ? "--cluster" : "--no-cluster");
         return new SetupAnswers(encryption, portal, wildcard, user, software, isCluster);
+    }
+
+    List<Software> askSoftware(Prompter prompter) throws CommandException {
+        return prompter.ask("--install", install, SetupMessages.SOFTWARE_QUESTION, "r", Software::parse);
+    }
+
+    /// Returns whether `--install` is the only one of these flags that was given.
+    boolean namesOnlySoftware() {
+        return install.filter(list -> !list.equals("none")).isPresent()
+                && cluster == null
+                && !acceptTerms
+                && Stream.of(https, host, sessionDomain, administrator, certificate, key, proxy)
+                        .allMatch(Optional::isEmpty)
+                && acmeFlags().stream().allMatch(flag -> flag.value().isEmpty());
     }
 
     private Https askAutomatic(Prompter prompter, boolean hasWildcard) throws CommandException {
@@ -214,7 +228,7 @@ final class SetupQuestions {
                     ExitCode.USAGE, String.join(", ", unused.keySet()) + " cannot be used with --https " + mode + ".");
     }
 
-    private static Path file(String text) {
+    static Path file(String text) {
         Path file = Path.of(text).toAbsolutePath().normalize();
         if (!Files.isRegularFile(file)) throw new InvalidValueException("must be an existing file", text);
         return file;

@@ -14,7 +14,7 @@ import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.NodeInfo;
 
-/// Controls Carrel's systemd unit or init script. Sessions keep running when the service stops.
+/// Controls a systemd unit or an init script, by default Carrel's. Sessions keep running when Carrel's service stops.
 public final class SystemService {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     /// Longer than the timeouts of the unit and the init script, which give better messages.
@@ -22,10 +22,14 @@ public final class SystemService {
     private static final int MAX_OUTPUT_BYTES = 4096;
     private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
+    private static final String CARREL = "carrel";
+
+    private final String name;
     private final Path program;
     private final boolean isSystemd;
 
-    private SystemService(Path program, boolean isSystemd) {
+    private SystemService(String name, Path program, boolean isSystemd) {
+        this.name = name;
         this.program = program;
         this.isSystemd = isSystemd;
     }
@@ -37,15 +41,19 @@ public final class SystemService {
 
     /// @param root the root of the file system
     public static Optional<SystemService> find(Path root) {
+        return find(root, CARREL);
+    }
+
+    public static Optional<SystemService> find(Path root, String name) {
         // The directory exists only while systemd is the init system; see sd_booted(3).
         boolean hasUnit = Files.isDirectory(root.resolve("run/systemd/system"))
                 && Stream.of("etc", "usr/lib", "lib")
-                        .anyMatch(it -> Files.exists(root.resolve(it + "/systemd/system/carrel.service")));
-        return (hasUnit ? Stream.of("usr/bin/systemctl", "bin/systemctl") : Stream.of("etc/init.d/carrel"))
+                        .anyMatch(it -> Files.exists(root.resolve(it + "/systemd/system/" + name + ".service")));
+        return (hasUnit ? Stream.of("usr/bin/systemctl", "bin/systemctl") : Stream.of("etc/init.d/" + name))
                 .map(root::resolve)
                 .filter(Files::isExecutable)
                 .findFirst()
-                .map(program -> new SystemService(program, hasUnit));
+                .map(program -> new SystemService(name, program, hasUnit));
     }
 
     public boolean isRunning() throws IOException, InterruptedException {
@@ -102,14 +110,27 @@ public final class SystemService {
         if (isSystemd) require("enable");
     }
 
+    /// Returns whether systemd starts the service at boot.
+    public boolean isEnabled() throws IOException, InterruptedException {
+        return isSystemd && run("is-enabled").status() == 0;
+    }
+
+    /// Prevents the start at boot.
+    /// @return false for an init script, which is left alone as in [#enable]
+    public boolean disable() throws IOException, InterruptedException {
+        if (isSystemd) require("disable");
+        return isSystemd;
+    }
+
     /// Returns the command that an administrator would type for an action such as `restart`.
     public String command(String action) {
-        return isSystemd ? "systemctl " + action + " carrel" : program + " " + action;
+        return isSystemd ? "systemctl " + action + " " + name : program + " " + action;
     }
 
     /// Returns the command that shows the service's log.
     public String logCommand() {
-        return isSystemd ? "journalctl -u carrel" : "tail /var/log/carrel.log";
+        if (isSystemd) return "journalctl -u " + name;
+        return name.equals(CARREL) ? "tail /var/log/carrel.log" : command("status");
     }
 
     private record Result(int status, String output) {}
@@ -124,7 +145,7 @@ public final class SystemService {
     private Result run(String action) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
                         isSystemd
-                                ? List.of(program.toString(), action, "carrel.service")
+                                ? List.of(program.toString(), action, name + ".service")
                                 : List.of(program.toString(), action))
                 .directory(new File("/"))
                 .redirectInput(new File("/dev/null"))

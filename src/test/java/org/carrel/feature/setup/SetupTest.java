@@ -169,12 +169,79 @@ class SetupTest {
     void the_first_apps_are_valid_and_are_added_only_once() throws IOException {
         String flags = "--https none --admin ada --install r,jupyter --no-cluster";
         assertThat(dryRun(0, flags)).contains("Add the app");
-        for (Software software : Software.values()) software.addApp(directory.resolve("apps"));
+        for (Software software : Software.values()) software.addApp(directory.resolve("apps"), "");
         Settings settings = ((Configuration.Loaded.Usable) configuration().load()).settings();
         assertThat(SettingsCheck.apps(settings, configuration()))
                 .extracting(app -> app.id() + " " + app.kind())
-                .containsExactlyInAnyOrder("hello shiny", "jupyter jupyter");
+                .containsExactlyInAnyOrder("hello shiny", "jupyter jupyter", "rstudio rstudio");
         assertThat(dryRun(0, flags)).doesNotContain("Add the app");
+    }
+
+    @Test
+    void without_rstudio_server_setup_says_where_to_get_its_package() throws IOException {
+        String flags = "--https none --admin ada --no-cluster --install rstudio";
+        assertThat(dryRun(2, flags)).contains("https://posit.co/download/rstudio-server/", "--rstudio-package");
+        assertThat(dryRun(2, flags + " --rstudio-package /bin/sh")).contains("must be a .deb file");
+        Path deb = Files.createFile(directory.resolve("rstudio.deb"));
+        assertThat(dryRun(0, flags, deb.toString(), "yes"))
+                .containsSubsequence(
+                        "Install r-base-core, " + deb, "Turn off", "Add the app", "Start Carrel", "Start R in");
+        assertThat(dryRun(2, PROXY + REST + " --rstudio-package " + deb)).contains("require --install rstudio");
+    }
+
+    @Test
+    void only_a_server_that_is_set_up_gets_rstudio_without_the_other_questions() throws IOException {
+        writeScript("usr/lib/rstudio-server/bin/rserver", "");
+        assertThat(dryRun(2, "--install rstudio")).contains("--https");
+        Files.writeString(file(), "hosts: [r.lab.example]\n");
+        assertThat(dryRun(0, "--install rstudio"))
+                .contains("Add the app", "Start R in")
+                .doesNotContain("Save the settings", "Turn off");
+        assertThat(dryRun(2, "--install rstudio --host new.example")).contains("--https");
+    }
+
+    @Test
+    void the_service_of_rstudio_is_turned_off_only_on_request_and_never_under_an_app() throws IOException {
+        writeScript("usr/lib/rstudio-server/bin/rserver", "");
+        writeScript("etc/init.d/rstudio-server", "exit 0");
+        Files.writeString(file(), "hosts: [r.lab.example]\n");
+        assertThat(dryRun(2, "--install rstudio --yes")).contains("--no-rstudio-service");
+        assertThat(dryRun(0, "--install rstudio --no-rstudio-service")).contains("Turn off");
+        assertThat(dryRun(0, "--install rstudio --rstudio-service")).doesNotContain("Turn off");
+        Files.writeString(
+                file(),
+                "hosts: [r.lab.example]\napps: {old: {kind: rstudio, rserver: " + directory
+                        + "/s, secure-cookie-key: /k, accounts: {ada: ada}}}");
+        assertThat(dryRun(0, "--install rstudio")).doesNotContain("Turn off");
+        assertThat(dryRun(1, "--install rstudio --no-rstudio-service")).contains("the app old uses");
+    }
+
+    @Test
+    void systemd_stops_and_disables_the_service_of_rstudio() throws Exception {
+        Files.createDirectories(directory.resolve("run/systemd/system"));
+        writeScript("lib/systemd/system/rstudio-server.service", "");
+        writeScript("usr/bin/systemctl", "echo \"$*\" >>\"$0.log\"");
+        new RStudioServer(directory, "").turnOffService(_ -> {});
+        assertThat(Files.readAllLines(directory.resolve("usr/bin/systemctl.log")))
+                .endsWith("stop rstudio-server.service", "disable rstudio-server.service");
+    }
+
+    @Test
+    void the_app_names_an_rserver_that_is_only_on_the_path_of_the_administrator() throws IOException {
+        writeScript("my, tools/rserver", "");
+        var server = new RStudioServer(directory, directory + "/my, tools");
+        Software.RSTUDIO.addApp(directory.resolve("apps"), server.commandSetting());
+        Files.writeString(file(), "apps: {rstudio-large: {kind: rstudio}}");
+        Settings settings = ((Configuration.Loaded.Usable) configuration().load()).settings();
+        assertThat(SettingsCheck.apps(settings, configuration()))
+                .extracting(app -> app.title() + " " + app.command())
+                .containsExactly("RStudio large []", "RStudio [" + directory + "/my, tools/rserver]");
+    }
+
+    private void writeScript(String path, String commands) throws IOException {
+        Files.createDirectories(directory.resolve(path).getParent());
+        AtomicFile.replace(
+                directory.resolve(path), ("#!/bin/sh\n" + commands).getBytes(StandardCharsets.UTF_8), "rwx------");
     }
 
     private Path file() {
@@ -209,7 +276,8 @@ class SetupTest {
                 _ -> Optional.empty());
         int status = CarrelCommand.execute(
                 environment,
-                List.of(Subcommand.unlisted("setup", () -> new SetupCommand(Features.ALL, this::configuration))),
+                List.of(Subcommand.unlisted(
+                        "setup", () -> new SetupCommand(Features.ALL, this::configuration, directory))),
                 ("setup --dry-run " + flags).split(" "));
         String text = bytes.toString(StandardCharsets.UTF_8);
         assertThat(status).as(text).isEqualTo(expectedStatus);

@@ -1,0 +1,3 @@
+kind: rstudio
+title: RStudio
+memory: 1G
