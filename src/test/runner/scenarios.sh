@@ -38,6 +38,9 @@ scenario_booted_service() {
     junit BootedMachineTest pam=true
 }
 
+# Exhaust the memory of a session, of carrel.slice and of the whole machine on a booted Linux.
+scenario_booted_memory() { junit 'BootedMachineTest#the_kernels_counters*'; }
+
 # ---- Machines and networks fail
 
 # Drop a browser's packets for a minute.

@@ -278,14 +278,21 @@
     else root.append(fresh);
     if (card && !old?.matches(".veil")) fresh.firstChild.focus(); // not a way out: who types on presses none by accident
     else if (held) (fresh.querySelector(`[data-act="${held}"]`) ?? fresh.querySelector("a, button"))?.focus();
-    if (state.notices?.length || root.querySelector(".told")) notices().catch(() => {});
+    if (state.notices?.length || state.outOfMemory || root.querySelector(".told")) notices().catch(() => {});
   }
 
   /** To all users, such as "Maintenance at 18:00". */
   async function notices() {
     const told = await import(new URL("web/told.js", base));
-    told.tell(root, state.notices ?? [], host.lang, t("put-away"));
+    told.tell(root, [...(state.notices ?? []), ...memoryNotice()], host.lang, t("put-away"));
     host.hidden = !veiled() && quiet();
+  }
+
+  function memoryNotice() {
+    if (!state.outOfMemory || hasEnded()) return [];
+    const { at, message } = state.outOfMemory;
+    const shown = t("killed", { why: inWords(message) ?? message, time: timeOfDay(at) });
+    return [{ kind: "warning", text: message, until: at, translations: { [host.lang]: shown } }];
   }
 
   function pill() {

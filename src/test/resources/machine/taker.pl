@@ -1,5 +1,7 @@
 # A web server that takes what it is asked to take.
 #   GET /memory   all there is of it
+#   GET /child    the same in a child process, which the server survives
+#   GET /page     a page, which gets the toolbar
 #   GET /forks    processes without end: each starts one more and stays
 #   others        say "ok"
 use strict;
@@ -13,6 +15,12 @@ while (my $client = $listener->accept) {
     my $head = '';
     while ($head !~ /\r\n\r\n/) { sysread($client, $head, 65536, length $head) or last }
     if ($head =~ m{^GET /memory}) { push @taken, 'x' x 1_000_000 while 1 }
+    if ($head =~ m{^GET /child}) { system $^X, '-e', 'push @all, "x" x 1_000_000 while 1' }
+    if ($head =~ m{^GET /page}) {
+        syswrite $client, "HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nConnection: close\r\n\r\n<!doctype html><head></head><body>ok</body>";
+        close $client;
+        next;
+    }
     if ($head =~ m{^GET /forks}) { fork and sleep while 1 }
     syswrite $client, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok";
     close $client;

@@ -5,7 +5,7 @@ portal=http://127.0.0.1:8080
 carrel_is_ready() { until curl -sf -m 20 -o /dev/null "$portal/health/ready"; do sleep 1; done; }
 
 sign_in() { # $1: name and password, with a colon between
-    said=$(curl -s -u "$1" -H 'Content-Type: application/json' -d '{"scopes":["use"]}' "$portal/api/v1/tokens")
+    said=$(curl -s -u "$1" -H 'Content-Type: application/json' -d '{"scopes":["use","admin"]}' "$portal/api/v1/tokens")
     said=${said#*\"token\":\"}
     token=${said%%\"*}
 }

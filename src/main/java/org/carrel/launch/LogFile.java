@@ -50,6 +50,11 @@ public record LogFile(Path file) implements WorkloadLog {
         }
     }
 
+    /// Adds a line of Carrel's own to the workload's output.
+    public void append(String line) throws IOException {
+        Files.writeString(file, line + "\n", StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
+    }
+
     private static List<String> lastLines(String text, boolean startsMidLine, int lines) {
         List<String> all =
                 text.lines().map(line -> Excerpts.of(line, MAX_LINE_LENGTH)).toList();

@@ -173,6 +173,7 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -221,6 +222,7 @@ final class PortalSampleData {
                 ready ? now.plus(Duration.ofMinutes(minutesLeft)) : null,
                 null,
                 state.equals("reserved") ? 0 : null,
+                null,
                 null,
                 null,
                 null,
@@ -372,6 +374,7 @@ final class PortalSampleData {
                 null,
                 null,
                 true,
+                null,
                 null,
                 null);
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.rpc.NodeMessages.EndJson;
 import org.carrel.cluster.rpc.NodeMessages.Key;
+import org.carrel.cluster.rpc.NodeMessages.MemoryKillJson;
 import org.carrel.cluster.rpc.NodeMessages.PollJson;
 import org.carrel.cluster.rpc.NodeMessages.QueueJson;
 import org.carrel.cluster.rpc.NodeMessages.Rules;
@@ -27,6 +28,7 @@ import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -93,7 +95,18 @@ public final class NodeMessageCodec {
                 session.account().map(AccountId::value).orElse(null),
                 session.publishedApp().orElse(null),
                 session.release().orElse(null),
-                session.state().queue().map(NodeMessageCodec::toJson).orElse(null));
+                session.state().queue().map(NodeMessageCodec::toJson).orElse(null),
+                session.memoryKill().map(NodeMessageCodec::toJson).orElse(null));
+    }
+
+    private static MemoryKillJson toJson(MemoryKill kill) {
+        return new MemoryKillJson(kill.at(), kill.count(), kill.limit().word(), kill.limitBytes());
+    }
+
+    /// Ignores a kind of limit that only a newer version knows.
+    private static Optional<MemoryKill> memoryKill(MemoryKillJson json) {
+        return MemoryKill.Limit.of(json.limit())
+                .map(limit -> new MemoryKill(json.at(), json.count(), limit, json.limitBytes()));
     }
 
     private static QueueJson toJson(QueueStatus queue) {
@@ -124,7 +137,8 @@ public final class NodeMessageCodec {
                 Optional.ofNullable(json.gpuNames()).orElse(List.of()),
                 Optional.ofNullable(json.account()).map(AccountId::new),
                 Optional.ofNullable(json.publishedApp()),
-                Optional.ofNullable(json.release()));
+                Optional.ofNullable(json.release()),
+                Optional.ofNullable(json.memoryKill()).flatMap(NodeMessageCodec::memoryKill));
     }
 
     /// Decodes the sharing state. If a newer node sends a state that this version does not understand, the session

@@ -240,7 +240,10 @@ public final class NodeMessages {
             @Nullable String account,
             @Nullable String publishedApp,
             @Nullable String release,
-            @Nullable QueueJson queue) {}
+            @Nullable QueueJson queue,
+            @Nullable MemoryKillJson memoryKill) {}
+
+    record MemoryKillJson(Instant at, long count, String limit, long limitBytes) {}
 
     record QueueJson(
             String reason,

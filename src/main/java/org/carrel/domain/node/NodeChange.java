@@ -81,6 +81,7 @@ final class NodeChange {
                 sessions.session(id)
                         .ifPresent(
                                 session -> sessions.share(id, session.sharing().withPresent(participants)));
+            case NodeEvent.OutOfMemory(var id, var kill) -> sessions.recordMemoryKill(id, kill);
             case NodeEvent.GuestsMeasured(var guests) -> sessions.guests(guests);
             case NodeEvent.Drain(var on) -> draining = on;
             case NodeEvent.Tick() -> {}

@@ -7,6 +7,7 @@ import java.util.Set;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -145,6 +146,9 @@ public sealed interface NodeEvent {
 
     /// Reports which participants of a session have a page open.
     record Present(SessionId id, Set<UserId> participants) implements NodeEvent {}
+
+    /// Reports that the kernel has killed one of a session's processes.
+    record OutOfMemory(SessionId id, MemoryKill kill) implements NodeEvent {}
 
     /// Starts or stops draining the node.
     record Drain(boolean on) implements NodeEvent {}

@@ -13,6 +13,7 @@ import org.carrel.domain.node.IndexedSessions.Group;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.FairQueue;
 import org.carrel.domain.session.IdempotencyKey;
+import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
@@ -91,6 +92,17 @@ public final class NodeState {
 
         Entry with(List<String> gpus) {
             return new Entry(session.withGpus(gpus), startTimeout, app, pendingEnd, seat, slotReleased, disconnected);
+        }
+
+        Entry with(MemoryKill kill) {
+            return new Entry(
+                    session.withMemoryKill(Optional.of(kill)),
+                    startTimeout,
+                    app,
+                    pendingEnd,
+                    seat,
+                    slotReleased,
+                    disconnected);
         }
 
         Entry withSlotReleased(boolean isReleased) {

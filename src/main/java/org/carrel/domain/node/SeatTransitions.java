@@ -158,7 +158,8 @@ final class SeatTransitions {
     private static Optional<End> endReason(Entry shared) {
         return switch (shared.state()) {
             case Draining draining -> Optional.of(draining.because());
-            case Ended(End.Exited(var status, var lines), var at) -> Optional.of(new End.Exited(status, List.of()));
+            case Ended(End.Exited(var status, var lines, var cause), var at) ->
+                Optional.of(new End.Exited(status, List.of(), cause));
             case Ended(var end, var at) -> Optional.of(end);
             case Reserved _, Starting _, Ready _ -> shared.pendingEnd();
         };

@@ -17,6 +17,7 @@ import org.carrel.domain.node.NodeState.Adopted;
 import org.carrel.domain.node.NodeState.Entry;
 import org.carrel.domain.node.NodeState.Seat;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Seats;
@@ -445,6 +446,11 @@ final class SessionTransitions {
     void share(SessionId id, Sharing sharing) {
         Entry entry = entries.get(id);
         if (entry != null && entry.session().sharing() != sharing) put(entry.shared(sharing));
+    }
+
+    void recordMemoryKill(SessionId id, MemoryKill kill) {
+        Entry entry = entries.get(id);
+        if (entry != null) put(entry.with(kill));
     }
 
     void put(Entry entry) {

@@ -48,8 +48,13 @@ public sealed interface End {
 
     /// The program exited by itself.
     /// @param status the exit code, or 128 plus the signal number
-    record Exited(int status, List<String> lastLines) implements End {
+    /// @param cause a sentence that explains the exit, or an empty string if only the status is known
+    record Exited(int status, List<String> lastLines, String cause) implements End {
         public static final int KILLED = 128 + 9;
+
+        public Exited(int status, List<String> lastLines) {
+            this(status, lastLines, "");
+        }
 
         public Exited {
             lastLines = List.copyOf(lastLines);
@@ -57,14 +62,14 @@ public sealed interface End {
 
         @Override
         public String sentence() {
+            if (!cause.isEmpty()) return cause;
             return status == 0 ? "the process exited normally" : how(status);
         }
 
-        /// Describes the exit status of a process that Carrel did not stop. A SIGKILL then usually comes from
-        /// the kernel, so the message points to the memory limit.
+        /// Describes the exit status of a process that Carrel did not stop.
         public static String how(int status) {
             return status == KILLED
-                    ? "the process was killed (exit status 137), probably because it exceeded its memory limit"
+                    ? "the process was killed (exit status 137)"
                     : "the process exited with status " + status;
         }
     }

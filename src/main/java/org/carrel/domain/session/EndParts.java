@@ -4,7 +4,7 @@ import java.util.List;
 
 /// The form in which an `End` is stored and sent to other nodes.
 /// @param kind `stopped`, `idle`, `exited`, `failed` or `lost`
-/// @param text the actor or the cause, or an empty string for `exited`
+/// @param text the actor or the cause, which may be empty for `exited`
 /// @param status the exit status for `exited`, and 0 otherwise
 /// @param lastLines the last lines of the log, if the session exited or failed
 public record EndParts(String kind, String text, int status, List<String> lastLines) {
@@ -16,7 +16,7 @@ public record EndParts(String kind, String text, int status, List<String> lastLi
         return switch (end) {
             case End.Stopped(var by) -> new EndParts("stopped", by, 0, List.of());
             case End.Idle(var reason) -> new EndParts("idle", reason, 0, List.of());
-            case End.Exited(var status, var lines) -> new EndParts("exited", "", status, lines);
+            case End.Exited(var status, var lines, var cause) -> new EndParts("exited", cause, status, lines);
             case End.Failed(var cause, var lines) -> new EndParts("failed", cause, 0, lines);
             case End.Lost(var how) -> new EndParts("lost", how, 0, List.of());
         };
@@ -27,7 +27,7 @@ public record EndParts(String kind, String text, int status, List<String> lastLi
         return switch (kind) {
             case "stopped" -> new End.Stopped(text);
             case "idle" -> new End.Idle(text);
-            case "exited" -> new End.Exited(status, lastLines);
+            case "exited" -> new End.Exited(status, lastLines, text);
             case "failed" -> new End.Failed(text, lastLines);
             default -> new End.Lost(text);
         };

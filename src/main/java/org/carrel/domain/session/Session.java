@@ -26,6 +26,7 @@ import org.carrel.domain.user.Owner;
 /// @param publishedApp the GUID of the app, if a user published it. Another app can take over the app's address, but
 ///     never its GUID
 /// @param release the release of the published app. Empty if an earlier Carrel version started the session
+/// @param memoryKill the latest kill of one of the session's processes for lack of memory
 public record Session(
         SessionId id,
         SessionKey key,
@@ -39,9 +40,42 @@ public record Session(
         List<String> gpus,
         Optional<AccountId> account,
         Optional<String> publishedApp,
-        Optional<String> release) {
+        Optional<String> release,
+        Optional<MemoryKill> memoryKill) {
     public Session {
         gpus = List.copyOf(gpus);
+    }
+
+    /// Creates a session that has not run out of memory.
+    public Session(
+            SessionId id,
+            SessionKey key,
+            KindId kind,
+            Resources demand,
+            NodeName node,
+            Instant since,
+            SessionState state,
+            Sharing sharing,
+            Selection chosen,
+            List<String> gpus,
+            Optional<AccountId> account,
+            Optional<String> publishedApp,
+            Optional<String> release) {
+        this(
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                state,
+                sharing,
+                chosen,
+                gpus,
+                account,
+                publishedApp,
+                release,
+                Optional.empty());
     }
 
     /// Creates a session without an account; see `boundTo`.
@@ -107,35 +141,94 @@ public record Session(
                 gpus,
                 Optional.empty(),
                 publishedApp,
-                release);
+                release,
+                memoryKill);
     }
 
     public Session withState(SessionState next) {
         return new Session(
-                id, key, kind, demand, node, since, next, sharing, chosen, gpus, account, publishedApp, release);
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                next,
+                sharing,
+                chosen,
+                gpus,
+                account,
+                publishedApp,
+                release,
+                memoryKill);
     }
 
     public Session withSharing(Sharing next) {
         return new Session(
-                id, key, kind, demand, node, since, state, next, chosen, gpus, account, publishedApp, release);
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                state,
+                next,
+                chosen,
+                gpus,
+                account,
+                publishedApp,
+                release,
+                memoryKill);
     }
 
     public Session withGpus(List<String> others) {
         return new Session(
-                id, key, kind, demand, node, since, state, sharing, chosen, others, account, publishedApp, release);
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                state,
+                sharing,
+                chosen,
+                others,
+                account,
+                publishedApp,
+                release,
+                memoryKill);
+    }
+
+    public Session withMemoryKill(Optional<MemoryKill> kill) {
+        return new Session(
+                id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, publishedApp, release, kill);
     }
 
     /// Records the owner's account, unless the session already has one.
     public Session boundTo(Optional<AccountId> owner) {
         if (account.isPresent() || owner.isEmpty()) return this;
         return new Session(
-                id, key, kind, demand, node, since, state, sharing, chosen, gpus, owner, publishedApp, release);
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                state,
+                sharing,
+                chosen,
+                gpus,
+                owner,
+                publishedApp,
+                release,
+                memoryKill);
     }
 
     /// Records which published app the session runs, if any.
     public Session withPublishedApp(App app) {
         Optional<String> guid = app.launching().published().map(Published::guid);
         Optional<String> name = app.launching().published().map(Published::release);
-        return new Session(id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, guid, name);
+        return new Session(
+                id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, guid, name, memoryKill);
     }
 }

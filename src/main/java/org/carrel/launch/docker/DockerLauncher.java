@@ -18,6 +18,7 @@ import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Container.Volume;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.MemoryCounters;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.AppImages;
 import org.carrel.launch.ContainerEngineProxy;
@@ -28,6 +29,7 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.LocalProcesses;
+import org.carrel.launch.MemoryAccounting;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// gateway can therefore reach the session's Unix socket, and the container needs no published port.
 ///
 /// The launcher stores no state of its own. It finds its containers by their labels, even after Carrel restarts.
-public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppImages {
+public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppImages, MemoryAccounting {
     static final String NAME = "docker";
 
     private static final Logger log = LoggerFactory.getLogger(DockerLauncher.class);
@@ -470,6 +472,11 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                 Math.max(0, memory.path("usage").asLong() - files),
                 stats.path("pids_stats").path("current").asInt(),
                 host.runsTerminalCommand(cgroups.pids(id(handle))));
+    }
+
+    @Override
+    public MemoryCounters memoryCounters(Handle handle) throws IOException {
+        return cgroups.counters(id(handle));
     }
 
     @Override

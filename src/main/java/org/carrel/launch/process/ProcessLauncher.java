@@ -16,6 +16,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.MemoryCounters;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
@@ -29,6 +30,7 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.LocalProcesses;
+import org.carrel.launch.MemoryAccounting;
 import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.inside.TerminalCommands;
@@ -44,7 +46,8 @@ import org.slf4j.LoggerFactory;
 /// status. A `SessionLeader` identifies this wrapper, so that Carrel can find the session again.
 ///
 /// Sessions keep running no matter how Carrel exits. They do not receive Ctrl-C from Carrel's terminal.
-public final class ProcessLauncher implements LocalLauncher, LocalProcesses, ForkingServers, ContainerHost {
+public final class ProcessLauncher
+        implements LocalLauncher, LocalProcesses, ForkingServers, ContainerHost, MemoryAccounting {
     private static final Logger log = LoggerFactory.getLogger(ProcessLauncher.class);
 
     /// A shell reports death by a signal as this value plus the signal number.
@@ -54,12 +57,14 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
     private final ProcessControl processControl;
     private final String boot;
     private final ExitWatch exits;
+    private final SessionCgroups cgroups;
     private volatile Accounts accounts = Accounts.BY_NAME;
 
     private ProcessLauncher(Directories directories, ProcessControl processControl) throws IOException {
         this.directories = directories;
         this.processControl = processControl;
         this.boot = Proc.bootId();
+        this.cgroups = new SessionCgroups(directories);
         this.exits = new ExitWatch(boot, NativeCalls::openPidfd);
     }
 
@@ -365,6 +370,11 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
     }
 
     @Override
+    public MemoryCounters memoryCounters(Handle handle) {
+        return cgroups.counters(SessionLeader.of(handle));
+    }
+
+    @Override
     public Listener listener(Handle handle, Endpoint.Tcp endpoint) throws IOException {
         return LoopbackPorts.listener(SessionLeader.of(handle), boot, endpoint.port());
     }
@@ -381,6 +391,7 @@ public final class ProcessLauncher implements LocalLauncher, LocalProcesses, For
     @Override
     public void forget(SessionId id) throws IOException {
         processControl.forget(id);
+        cgroups.forget(id);
     }
 
     /// Returns a sentence that describes how users' sessions are isolated from each other.

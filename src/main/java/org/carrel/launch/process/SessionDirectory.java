@@ -123,11 +123,19 @@ record SessionDirectory(Path directory, Path sockets) {
     /// exit was not recorded.
     OptionalInt exitStatus() {
         try {
-            String text = Files.readString(exit());
-            // Ignore a partially written line.
-            return text.endsWith("\n") ? OptionalInt.of(Integer.parseInt(text.strip())) : OptionalInt.empty();
-        } catch (IOException | NumberFormatException e) {
+            return OptionalInt.of(Integer.parseInt(exitLine().split(" ", 2)[0]));
+        } catch (NumberFormatException e) {
             return OptionalInt.empty();
+        }
+    }
+
+    /// Returns the line that `Shim` writes last, or an empty string if the line is missing or incomplete.
+    String exitLine() {
+        try {
+            String text = Files.readString(exit());
+            return text.endsWith("\n") ? text.strip() : "";
+        } catch (IOException e) {
+            return "";
         }
     }
 

@@ -52,6 +52,9 @@ final class Shim {
     ///
     /// A user's own umask may deny the gateway's group access to the program's socket. If a socket directory is
     /// given, the script therefore waits for the socket and makes it group-writable.
+    ///
+    /// The cgroup's counters may vanish with this script, because systemd removes an empty scope. If the kernel
+    /// has killed a process, the script therefore writes them after the status; see `SessionCgroups`.
     static final String SUPERVISE_SCRIPT = """
             [ -z "$1" ] || umask "$1"
             cd -- "$2" || exit 98
@@ -72,7 +75,23 @@ final class Shim {
             exec 2>&1
             [ -z "$sockets" ] || open_socket 3>&- &
             "$@" 3>&-
-            echo $? >&3
+            status=$?
+            group= limit=0 hits=0 kills=0
+            {
+              while IFS=: read -r number controller path; do
+                case $controller:$path in
+                :*/carrel[/-]"$CARREL_SESSION"* | memory:*/carrel/"$CARREL_SESSION") group=/sys/fs/cgroup/$controller$path ;;
+                esac
+              done </proc/self/cgroup
+              for file in memory.events memory.oom_control; do
+                while read -r name count; do
+                  case $name in oom) hits=$count ;; oom_kill) kills=$count ;; esac
+                done <"$group/$file"
+              done
+              read -r limit <"$group/memory.max"
+            } 2>/dev/null
+            [ "$kills" = 0 ] || status="$status $kills $hits $limit $group"
+            printf '%%s\\n' "$status" >&3
             """.formatted(READY);
 
     private Shim() {}

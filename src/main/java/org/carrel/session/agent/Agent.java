@@ -190,6 +190,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 new FileTimeouts(),
                 new ConcurrentHashMap<>(),
                 new ConcurrentHashMap<>(),
+                new ConcurrentHashMap<>(),
                 this::sendEvent);
         Instant now = time.instant();
         this.epoch = agentContext.journal().incrementEpoch(agentContext.disk()::recordFailure);
@@ -398,6 +399,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     /// - processes or containers that have no session record
     /// - apps whose forked or warm sessions cannot start
     /// - unresponsive file systems
+    /// - a lack of memory, and memory limits that are not enforced
     /// - a full disk
     public AlertSource alerts() {
         return () -> Stream.of(
@@ -405,6 +407,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                         parentSupervisor,
                         warmSupervisor,
                         new HungFileAlerts(agentContext),
+                        new MemoryAlerts(agentContext, viewPublisher, appCatalog),
                         agentContext.disk())
                 .flatMap(all -> all.activeAlerts().stream())
                 .toList();

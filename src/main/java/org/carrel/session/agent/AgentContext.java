@@ -21,6 +21,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Workload;
 import org.carrel.launch.AttachedServer;
@@ -48,6 +49,7 @@ record AgentContext(
         FileTimeouts appFiles,
         ConcurrentHashMap<SessionId, SessionRuntime> runtimes,
         ConcurrentHashMap<SessionId, End> stopReasons,
+        ConcurrentHashMap<MemoryKill.Limit, MemoryKill> lastMemoryKills,
         EventSink events) {
     private static final Logger log = LoggerFactory.getLogger(AgentContext.class);
     private static final int LAST_LINES = 20;

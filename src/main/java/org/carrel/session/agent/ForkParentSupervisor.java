@@ -316,7 +316,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
                 .filter(Ended.class::isInstance)
                 .map(state -> switch (((Ended) state).end()) {
                     case End.Failed(var cause, var lines) -> lines.isEmpty() ? List.of(cause) : lines;
-                    case End.Exited(var status, var lines) -> lines;
+                    case End.Exited exited -> exited.lastLines();
                     case End.Stopped _, End.Idle _, End.Lost _ -> List.<String>of();
                 })
                 .orElse(List.of());

@@ -19,6 +19,7 @@ import org.carrel.launch.Launcher;
 final class LiveSessions {
     private final SessionTable table;
     private final Set<AppId> apps = new HashSet<>();
+    private final List<Session> ready = new ArrayList<>();
     private final List<Session> withParticipants = new ArrayList<>();
     private final Map<Handle, List<Session>> readyByHandle = new HashMap<>();
     private final Map<String, Set<Handle>> handlesByLauncher = new HashMap<>();
@@ -32,6 +33,7 @@ final class LiveSessions {
         apps.add(session.app());
         if (!session.sharing().participants().isEmpty()) withParticipants.add(session);
         if (session.state() instanceof SessionState.Ready(var workload)) {
+            ready.add(session);
             Handle handle = workload.handle();
             readyByHandle.computeIfAbsent(handle, _ -> new ArrayList<>(1)).add(session);
             handlesByLauncher
@@ -46,6 +48,10 @@ final class LiveSessions {
 
     Set<AppId> apps() {
         return apps;
+    }
+
+    List<Session> ready() {
+        return ready;
     }
 
     List<Session> withParticipants() {

@@ -107,6 +107,7 @@ final class SessionAdoption {
         SessionRecord record = found.boundTo(users.accountOf(found.key().owner()));
         SessionRuntime sessionRuntime = new SessionRuntime(
                 record, now, LastUseFile.read(agentContext.journal().directory(record.id())));
+        MemoryKillFile.read(agentContext.journal().directory(record.id())).ifPresent(sessionRuntime.memory()::restore);
         agentContext.runtimes().put(record.id(), sessionRuntime);
         if (record != stored) agentContext.updateRecord(sessionRuntime, known -> known);
         SessionState state = recoverState(record);
@@ -118,7 +119,11 @@ final class SessionAdoption {
                     record.key().app(),
                     record.key().owner(),
                     state.word());
-        return new Adopted(record.toSession(state).withSharing(loadSharing(record.id())), record.startTimeout());
+        return new Adopted(
+                record.toSession(state)
+                        .withSharing(loadSharing(record.id()))
+                        .withMemoryKill(sessionRuntime.memory().lastKill()),
+                record.startTimeout());
     }
 
     private Sharing loadSharing(SessionId id) {

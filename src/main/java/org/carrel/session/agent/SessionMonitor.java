@@ -62,6 +62,7 @@ final class SessionMonitor implements AutoCloseable {
     private final AgentEventLoop eventLoop;
     private final GuestMonitor guests;
     private final AccessRightsMonitor rights;
+    private final MemoryMonitor memory;
     private final NodeGauge gauge = new NodeGauge();
     private final Map<SessionId, UsageHistory> histories = new HashMap<>();
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -79,6 +80,7 @@ final class SessionMonitor implements AutoCloseable {
             GuestMonitor guests,
             AccessRightsMonitor rights) {
         this.rights = rights;
+        this.memory = new MemoryMonitor(agentContext);
         this.agentContext = agentContext;
         this.views = views;
         this.appCatalog = appCatalog;
@@ -112,8 +114,11 @@ final class SessionMonitor implements AutoCloseable {
         try (Feed<View> updates = views.followSessions()) {
             while (!updates.ended()) {
                 try {
+                    Instant checkedAt = agentContext.now();
                     checkSessions();
-                    if (System.nanoTime() >= nextSample) {
+                    boolean isSampleDue = System.nanoTime() >= nextSample;
+                    memory.check(live.ready(), checkedAt, isSampleDue);
+                    if (isSampleDue) {
                         nextSample = System.nanoTime() + nanosUntilSample(cadence, sampleInterval);
                         sample();
                         agentContext.retryFailedWrites();
@@ -177,6 +182,7 @@ final class SessionMonitor implements AutoCloseable {
     private void checkAlive(Session session, Workload workload) throws InterruptedException {
         Optional<End> end = agentContext.ends().afterReady(session.id(), agentContext.inspect(workload.handle()));
         Optional<EngineWatcher> onEngine = EngineWatcher.of(agentContext, session.id(), workload);
+        memory.publish(session);
         if (end.isPresent()) eventLoop.send(new NodeEvent.Gone(session.id(), end.get()));
         else if (onEngine.isPresent()) onEngine.get().check(session);
     }
@@ -319,7 +325,8 @@ final class SessionMonitor implements AutoCloseable {
         // Stop the session only if its CPU usage is known and no input has arrived during this check.
         boolean sure = usageHistory.hasCpuRate() && lastInput.equals(runtime.lastInput());
         if (verdict instanceof IdleVerdict.Stop(var reason) && sure)
-            eventLoop.send(new NodeEvent.Stop(session.id(), new End.Idle(reason + restoreHint(session))));
+            eventLoop.send(new NodeEvent.Stop(
+                    session.id(), new End.Idle(reason + unseenKill(session, lastInput) + restoreHint(session))));
         return new Sample(
                 usageHistory.cpuPercent(),
                 measurement.usage().pssBytes(),
@@ -372,6 +379,14 @@ final class SessionMonitor implements AutoCloseable {
                         .allowance(entry.app(), target.session().owner())
                         .idle())
                 .orElse(target.runtime().record().idle());
+    }
+
+    /// Returns a suffix for the stop message if a process was killed while the user was away.
+    private static String unseenKill(Session session, Instant lastInput) {
+        return session.memoryKill()
+                .filter(kill -> kill.at().isAfter(lastInput))
+                .map(kill -> "; " + kill.sentence())
+                .orElse("");
     }
 
     private static Duration nonNegative(Duration duration) {

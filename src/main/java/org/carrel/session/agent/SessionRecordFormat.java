@@ -154,8 +154,10 @@ final class SessionRecordFormat {
         switch (end) {
             case End.Stopped(var by) -> tree.put("is", "stopped").put("text", by);
             case End.Idle(var reason) -> tree.put("is", "idle").put("text", reason);
-            case End.Exited(var status, var lines) ->
+            case End.Exited(var status, var lines, var cause) -> {
                 lines(tree.put("is", "exited").put("status", status), lines);
+                if (!cause.isEmpty()) tree.put("text", cause);
+            }
             case End.Failed(var cause, var lines) ->
                 lines(tree.put("is", "failed").put("text", cause), lines);
             case End.Lost(var how) -> tree.put("is", "lost").put("text", how);
@@ -256,7 +258,7 @@ final class SessionRecordFormat {
         return switch (is) {
             case "stopped" -> new End.Stopped(text);
             case "idle" -> new End.Idle(text);
-            case "exited" -> new End.Exited(tree.path("status").asInt(), lines);
+            case "exited" -> new End.Exited(tree.path("status").asInt(), lines, text);
             case "failed" -> new End.Failed(text, lines);
             case "lost" -> new End.Lost(text);
             default -> throw new IllegalArgumentException("unknown type of session end: " + is);

@@ -26,6 +26,7 @@ final class SessionRuntime {
     /// The number of open connections of each user other than the owner.
     private final Map<UserId, Integer> participants = new ConcurrentHashMap<>();
     private final ReentrantLock writeLock = new ReentrantLock();
+    private final MemoryHistory memory = new MemoryHistory();
     private volatile SessionRecord record;
     private volatile boolean unwritten;
     private volatile Instant lastInput;
@@ -63,6 +64,10 @@ final class SessionRuntime {
 
     SessionRecord record() {
         return record;
+    }
+
+    MemoryHistory memory() {
+        return memory;
     }
 
     /// Writes a session record durably.

@@ -27,9 +27,21 @@ record WorkloadEnds(AgentContext agentContext) {
             case WorkloadStatus.Alive _, WorkloadStatus.Suspended _, WorkloadStatus.Waiting _ -> Optional.empty();
             case WorkloadStatus.Terminated(var termination) ->
                 Optional.of(termination.toEnd(wasReady, wasReady ? List.of() : agentContext.lastLines(id)));
-            case WorkloadStatus.Exited(var code) -> Optional.of(exited(id, code, wasReady));
-            case WorkloadStatus.Vanished _ -> Optional.of(vanished(id, wasReady));
+            case WorkloadStatus.Exited(var code) ->
+                outOfMemory(id, code, wasReady).or(() -> Optional.of(exited(id, code, wasReady)));
+            case WorkloadStatus.Vanished _ ->
+                outOfMemory(id, End.Exited.KILLED, wasReady).or(() -> Optional.of(vanished(id, wasReady)));
         };
+    }
+
+    /// Any status but 0 qualifies, because a program may exit with an error when its child is killed.
+    private Optional<End> outOfMemory(SessionId id, int status, boolean wasReady) {
+        return new MemoryKills(agentContext)
+                .causeOfEnd(id)
+                .filter(_ -> status != 0)
+                .map(kill -> wasReady
+                        ? new End.Exited(status, agentContext.lastLines(id), kill.sentence())
+                        : failed(id, kill.sentence()));
     }
 
     private End exited(SessionId id, int status, boolean wasReady) {

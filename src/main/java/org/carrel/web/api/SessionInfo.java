@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param failed true if the session ended with an error, or has a `pageError`
 /// @param pageError the latest error that ended one browser page while the session kept running
 /// @param queue in the state `starting`, present while the session waits for Kubernetes or Slurm to run it
+/// @param outOfMemory present if the kernel has killed one of the session's processes for lack of memory
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SessionInfo(
         String id,
@@ -68,7 +69,8 @@ public record SessionInfo(
         @Nullable Integer version,
         @Nullable Boolean failed,
         @Nullable PageErrorInfo pageError,
-        @Nullable QueueInfo queue) {
+        @Nullable QueueInfo queue,
+        @Nullable OutOfMemoryInfo outOfMemory) {
     /// @param message the error message; present only for callers who may read the session's log
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record PageErrorInfo(Instant at, @Nullable String message) {}

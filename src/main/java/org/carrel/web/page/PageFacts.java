@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.carrel.web.api.Me;
+import org.carrel.web.api.OutOfMemoryInfo;
 import org.carrel.web.api.SharingInfo;
 import org.carrel.web.api.WaitInfo;
 import org.jspecify.annotations.Nullable;
@@ -394,5 +395,6 @@ public interface PageFacts {
             String kind,
             @Nullable String version,
             Map<String, String> names,
-            boolean onEngine) {}
+            boolean onEngine,
+            @Nullable OutOfMemoryInfo outOfMemory) {}
 }

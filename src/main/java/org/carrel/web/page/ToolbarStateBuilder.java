@@ -19,6 +19,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.session.ProgressFeed;
+import org.carrel.web.api.OutOfMemoryInfo;
 import org.carrel.web.api.SharingInfo;
 import org.carrel.web.page.PageFacts.ToolbarState;
 import org.carrel.web.rest.Banners;
@@ -77,7 +78,11 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                                         ? session.sharing().participants().stream()
                                                 .map(Participant::user)
                                         : Stream.of(session.owner())),
-                lookup.appOf(session).filter(App::runsOnEngine).isPresent());
+                lookup.appOf(session).filter(App::runsOnEngine).isPresent(),
+                session.memoryKill()
+                        .filter(_ -> own || participant.isPresent())
+                        .map(OutOfMemoryInfo::of)
+                        .orElse(null));
     }
 
     private List<String> roles(Session session, RequestHead head) {

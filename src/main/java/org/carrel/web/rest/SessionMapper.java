@@ -29,6 +29,7 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Principal;
 import org.carrel.session.PageErrors;
 import org.carrel.session.Progress;
+import org.carrel.web.api.OutOfMemoryInfo;
 import org.carrel.web.api.ProgressInfo;
 import org.carrel.web.api.QueueInfo;
 import org.carrel.web.api.SessionInfo;
@@ -103,7 +104,8 @@ public record SessionMapper(
                         .of(session.id())
                         .map(error -> new SessionInfo.PageErrorInfo(
                                 error.last(), mayReadLog(session, viewer) ? error.message() : null))),
-                orNull(session.state().queue().map(SessionMapper::toInfo)));
+                orNull(session.state().queue().map(SessionMapper::toInfo)),
+                orNull(session.memoryKill().map(OutOfMemoryInfo::of)));
     }
 
     /// Returns whether the session or one of its pages ended with an error.

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +29,8 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.machine.Resources;
-import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.MemoryCounters;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
@@ -58,6 +59,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// filter, as they do when Carrel is started as root.
 @Needs({Needs.Thing.DOCKER, Needs.Thing.PERL})
 class DockerLauncherTest extends LauncherContract<DockerLauncher> {
+    private static final String TAKE_MEMORY = "dd if=/dev/zero of=/dev/null bs=256M count=1";
+
     @TempDir
     private static Path root;
 
@@ -158,8 +161,42 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
 
     @Test
     void a_container_over_its_memory_limit_is_killed_and_the_user_sees_the_reason() throws Exception {
-        LaunchSpec greedy = shell("exec dd if=/dev/zero of=/dev/null bs=256M count=1");
-        LaunchSpec limited = completed(new LaunchSpec(
+        Handle handle = launch(withMemoryLimit("exec " + TAKE_MEMORY));
+        assertThat(awaitEnd(handle)).isEqualTo(new WorkloadStatus.Exited(137));
+        awaitKill(handle, 1, MemoryCounters.NONE);
+    }
+
+    @Test
+    void counts_the_kill_of_a_child_and_then_of_the_main_process() throws Exception {
+        Handle handle = launch(withMemoryLimit(
+                "trap 'exec " + TAKE_MEMORY + "' USR1; " + TAKE_MEMORY + "; while :; do sleep 1; done"));
+        MemoryCounters first = awaitKill(handle, 1, MemoryCounters.NONE);
+        assertThat(launcher.status(handle)).isEqualTo(new WorkloadStatus.Alive());
+        launcher.signal(handle, Signal.USR1);
+        awaitEnd(handle);
+        awaitKill(handle, 2, first);
+    }
+
+    @Test
+    void a_signal_is_not_counted_as_a_memory_kill() throws Exception {
+        Handle handle = launch(withMemoryLimit("sleep 600"));
+        assertThat(launcher.memoryCounters(handle).own().limitBytes()).isEqualTo(32L << 20);
+        launcher.signal(handle, Signal.KILL);
+        awaitEnd(handle);
+        assertThat(launcher.memoryCounters(handle).kills()).isZero();
+    }
+
+    private MemoryCounters awaitKill(Handle handle, int count, MemoryCounters before) throws Exception {
+        Await.until("the kill is counted", () -> launcher.memoryCounters(handle).kills() >= count);
+        MemoryCounters counters = launcher.memoryCounters(handle);
+        assertThat(counters.explainKill(List.of(before), Instant.EPOCH).cause())
+                .isEqualTo("it reached its limit of 32 MiB");
+        return counters;
+    }
+
+    private LaunchSpec withMemoryLimit(String script) {
+        LaunchSpec greedy = shell(script);
+        return completed(new LaunchSpec(
                 greedy.id(),
                 greedy.user(),
                 greedy.argv(),
@@ -168,9 +205,6 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
                 greedy.endpoint(),
                 greedy.files(),
                 new ResourceLimits(100, 500, 32L << 20)));
-        WorkloadStatus end = awaitEnd(launch(limited));
-        assertThat(end).isEqualTo(new WorkloadStatus.Exited(137));
-        assertThat(new End.Exited(137, List.of()).sentence()).contains("exceeded its memory limit");
     }
 
     @Test

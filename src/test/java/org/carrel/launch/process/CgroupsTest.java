@@ -1,21 +1,26 @@
 package org.carrel.launch.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.MemoryCounters;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.LauncherContract;
 import org.carrel.launch.process.SystemAccounts.Account;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
@@ -54,6 +59,34 @@ class CgroupsTest {
             }
             assertThat(memory).doesNotExist();
             assertThat(processes).doesNotExist();
+        }
+    }
+
+    /// `BootedMachineTest` covers cgroup v2.
+    @Test
+    @Needs(Thing.CGROUPS)
+    void in_cgroup_v1_a_kill_by_the_limit_of_all_sessions_is_not_blamed_on_the_session() throws Exception {
+        assumeTrue(Files.isDirectory(MOUNT.resolve("memory")), "this machine has cgroup v2");
+        Path all = Files.createTempDirectory(groupOf(ProcessHandle.current().pid(), "memory"), "all");
+        Files.writeString(all.resolve("memory.limit_in_bytes"), "32M");
+        List<String> own = new ArrayList<>(Proc.cgroups(ProcessHandle.current().pid()));
+        own.addFirst("1:memory:/" + MOUNT.resolve("memory").relativize(all));
+        Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
+        try (ProcessLauncher launcher = ProcessLauncher.of(
+                directories, LocalProcessControl.ofOneUid(directories, Cgroups.find(MOUNT, own, machine(0))))) {
+            List<String> greedy = List.of("dd", "if=/dev/zero", "of=/dev/null", "bs=128M", "count=1");
+            SessionId id = LauncherContract.newId();
+            Handle handle = launcher.launch(
+                    new LaunchSpec(id, new UserId("ada"), greedy, Map.of(), "", launcher.socket(id), Map.of(), LIMITS));
+            Await.until("the session ends", () -> !SessionLeader.of(handle).isAlive(Proc.bootId()));
+            MemoryCounters counters = launcher.memoryCounters(handle);
+            launcher.clean(id, handle);
+            assertThat(counters.explainKill(List.of(MemoryCounters.NONE), Instant.EPOCH)
+                            .cause())
+                    .isEqualTo("all sessions together reached their limit of 32 MiB");
+        } finally {
+            Files.delete(all.resolve("carrel"));
+            Files.delete(all);
         }
     }
 

@@ -18,6 +18,7 @@ import org.carrel.auth.file.PasswordHash;
 import org.carrel.support.BootedLinux;
 import org.carrel.support.Needs;
 import org.carrel.support.ProgramJar;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 class BootedMachineTest {
     private static final String PASSWORD = "three-quiet-desks";
     private static final String MEMORY = "32M";
+    private static final String OWN_LIMIT = "ran out of memory: it reached its limit of 32 MiB";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /// Replaces the `carrel` launcher script, and uses the startup caches that the tests have already built.
@@ -58,6 +60,7 @@ class BootedMachineTest {
             listen: 127.0.0.1:8080
             apps:
               taker: {kind: web, command: [perl, /srv/taker.pl, "{socket}"], memory: %s}
+              large: {kind: web, command: [perl, /srv/taker.pl, "{socket}"], memory: 32M, memory-limit: 8G}
             """.formatted(MEMORY);
 
     /// Whether to wrap each Carrel session in a PAM session, using systemd's PAM module. This is off by default.
@@ -119,7 +122,7 @@ class BootedMachineTest {
             String others = processes(machine, sessions);
             machine.run("ask /s/" + hungry + "/memory");
             assertThat(awaitState(machine, hungry, "ended").path("reason").asText())
-                    .contains("it exceeded its memory limit");
+                    .contains(OWN_LIMIT);
 
             String group = cgroupOf(forking);
             assertThat(machine.run("cat " + group + "/pids.max")).isEqualTo("2048");
@@ -135,6 +138,61 @@ class BootedMachineTest {
             machine.run("while [ -e " + group + " ]; do sleep 1; done");
             assertThat(processes(machine, sessions)).isEqualTo(others);
         }
+    }
+
+    @Test
+    @LongScenario("booted-memory")
+    void the_kernels_counters_tell_which_memory_limit_was_reached() throws Exception {
+        try (BootedLinux machine = BootedLinux.boot(UNITS, BootedMachineTest::install)) {
+            machine.run(". /srv/user.sh; carrel_is_ready; sign_in ada:" + PASSWORD);
+            String survivor = startAndAwaitReady(machine, "taker");
+            machine.run("ask /s/" + survivor + "/child");
+            assertThat(awaitText(machine, "/api/v1/sessions/" + survivor, "outOfMemory"))
+                    .contains(OWN_LIMIT, "\"state\":\"ready\"");
+            assertThat(machine.run("ask /api/v1/troubles"))
+                    .doesNotContain("ran out of memory", "without their memory limit");
+
+            machine.run("systemctl set-property --runtime carrel.slice MemoryMax=64M");
+            assertThat(exhaustMemory(machine, "large")).endsWith("all sessions together reached their limit of 64 MiB");
+            machine.run("systemctl set-property --runtime carrel.slice MemoryMax=4G");
+            assertThat(exhaustMemory(machine, "large")).endsWith("the machine's memory was exhausted");
+
+            machine.run("systemctl set-property --runtime carrel-" + survivor + ".scope MemoryMax=infinity");
+            assertThat(awaitText(machine, "/api/v1/troubles", "without their memory limit: taker"))
+                    .contains("their limit of 64 MiB", "memory was exhausted");
+            machine.run("kill -9 $(sort -n " + cgroupOf(survivor) + "/cgroup.procs | tail -n 1)");
+            assertThat(awaitState(machine, survivor, "ended").path("reason").asText())
+                    .isEqualTo("the process was killed (exit status 137)");
+            assertThat(exhaustMemory(machine, "taker")).endsWith(OWN_LIMIT);
+
+            // The scope is certainly gone before Carrel can read it.
+            String unwatched = startAndAwaitReady(machine, "taker");
+            machine.run("systemctl stop carrel; curl -s --unix-socket $(grep -om1 '/.*" + unwatched
+                    + "/s' /proc/net/unix) http://localhost/memory");
+            machine.run("while [ -e " + cgroupOf(unwatched) + " ]; do sleep 1; done");
+            machine.run("systemctl start carrel; carrel_is_ready");
+            assertThat(awaitState(machine, unwatched, "ended").path("reason").asText())
+                    .endsWith(OWN_LIMIT);
+        }
+    }
+
+    /// Returns the reason for the end of a new session that takes all the memory it can get.
+    private static String exhaustMemory(BootedLinux machine, String app) throws Exception {
+        String session = startAndAwaitReady(machine, app);
+        machine.run("ask /s/" + session + "/memory");
+        return awaitState(machine, session, "ended").path("reason").asText();
+    }
+
+    private static String startAndAwaitReady(BootedLinux machine, String app) throws Exception {
+        String session = JSON.readTree(machine.run("ask /api/v1/sessions -d '{\"app\":\"" + app + "\"}'"))
+                .required("id")
+                .asText();
+        awaitState(machine, session, "ready");
+        return session;
+    }
+
+    private static String awaitText(BootedLinux machine, String path, String text) throws Exception {
+        return machine.run("until ask " + path + " | grep '" + text + "'; do sleep 1; done");
     }
 
     private static void install(Path root) throws Exception {
@@ -155,7 +213,7 @@ class BootedMachineTest {
         Files.writeString(settings.resolve("carrel.yaml"), WITH_PAM ? SETTINGS + PAM_SETTINGS : SETTINGS);
         if (WITH_PAM) installPam(settings.resolveSibling("pam.d"));
         Files.writeString(
-                settings.resolve("users"), "ada:" + PasswordHash.of(PASSWORD).text() + ":\n");
+                settings.resolve("users"), "ada:" + PasswordHash.of(PASSWORD).text() + ":admin\n");
         Path served = Files.createDirectories(root.resolve("srv"));
         for (String file : List.of("taker.pl", "user.sh"))
             Files.copy(Path.of("src/test/resources/machine", file), served.resolve(file));

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.MemoryCounters;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.AppImages;
 import org.carrel.launch.AttachedServer;
@@ -32,6 +33,7 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.LocalProcesses;
+import org.carrel.launch.MemoryAccounting;
 
 /// A fake launcher whose simulated programs survive agent restarts and listen on real sockets. The first argument of
 /// the command selects the behavior:
@@ -46,7 +48,7 @@ import org.carrel.launch.LocalProcesses;
 /// - "squatted" has its port taken by another process.
 /// - "failing" responds with status 500.
 /// - "saving" reacts to a stop by saving its state until the test ends the program.
-final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, AttachedServer {
+final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, AttachedServer, MemoryAccounting {
     static final class FakeProcess {
         final SessionId id;
         final LaunchSpec spec;
@@ -83,6 +85,10 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
     /// The number of calls to `forget` that will still fail.
     final AtomicInteger forgetFailures = new AtomicInteger();
     volatile long startupDelayMillis = 200;
+    /// The counters of every session.
+    volatile MemoryCounters memoryCounters = new MemoryCounters(0, new MemoryCounters.Level(1L << 30, 0), List.of());
+
+    final AtomicInteger memoryReadings = new AtomicInteger();
     /// The version of the image or files from which new sessions start.
     volatile Optional<String> edition = Optional.empty();
     /// If present, simulates an attached server. The value is the number of times that a signaled process is
@@ -308,6 +314,12 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
         if (List.of("stubborn", "saving").contains(work.behavior()) && signal != Signal.KILL) return;
         if (respawns.isPresent() && respawns.get().getAndUpdate(left -> Math.max(0, left - 1)) > 0) return;
         end(work, new WorkloadStatus.Exited(128 + (signal == Signal.KILL ? 9 : signal == Signal.TERM ? 15 : 2)));
+    }
+
+    @Override
+    public MemoryCounters memoryCounters(Handle handle) {
+        memoryReadings.incrementAndGet();
+        return memoryCounters;
     }
 
     @Override

@@ -295,7 +295,7 @@ class HandOverTest {
         Answer.Whole answer = ada.send(at("/").navigation());
         assertThat(answer.status()).isEqualTo(200);
         assertThat(text(answer))
-                .contains("the process was killed (exit status 137), probably because it exceeded its memory limit")
+                .contains("the process was killed (exit status 137)")
                 .contains("Killed")
                 .contains("\"startUrl\":\"http://localhost:8080/app/faithful?carrel-restart=");
         Answer.Whole script = ada.send(at("/data").fetch());
