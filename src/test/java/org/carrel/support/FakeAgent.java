@@ -134,6 +134,10 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
         entries.replaceAll(entry -> entry.app().id().equals(app.id()) ? new Entry(app, entry.problem()) : entry);
     }
 
+    public synchronized void removeApp(AppId id) {
+        entries.removeIf(entry -> entry.app().id().equals(id));
+    }
+
     public synchronized void setTime(Instant moment) {
         now = moment;
     }

@@ -177,9 +177,8 @@ public final class AccessPolicy {
     }
 
     /// Returns whether the user may exchange traffic with a session. The check is repeated for open connections.
-    /// @param app the session's app, or empty if the app has left the catalog. Users keep access to the running
-    ///     sessions of such an app
-    public static boolean admits(Principal who, Session session, Optional<App> app, UserStatus.Lookup users) {
+    /// @param app the rights of the session's app, or the last known ones if the app has left the catalog
+    public static boolean admits(Principal who, Session session, AppPermissions app, UserStatus.Lookup users) {
         if (session.owner().is(Role.SERVICE)) return admitsToService(who, session, app, users);
         if (!opensSessions(who) || !ownerHasAccess(session, app, users)) return false;
         if (session.owner().equals(who.user())) return true;
@@ -189,30 +188,26 @@ public final class AccessPolicy {
                 .isPresent();
     }
 
-    private static boolean admitsToService(Principal who, Session replica, Optional<App> app, UserStatus.Lookup users) {
+    private static boolean admitsToService(Principal who, Session replica, AppPermissions app, UserStatus.Lookup users) {
         // Gateways and TCP fronts authorize their client first, and then connect in the service's own name.
         if (replica.owner().equals(who.user())) return true;
-        Optional<Service> service = app.flatMap(App::service);
+        Optional<Service> service = app.service();
         if (service.isEmpty()) return false;
         return service.get().anonymous()
                 || opensSessions(who)
-                        && current(who, users)
-                                .filter(app.get().audience()::includes)
-                                .isPresent();
+                        && current(who, users).filter(app.audience()::includes).isPresent();
     }
 
     /// Returns whether the session's owner may still use the session's app. If not, all participants lose access to
     /// the session too.
-    public static boolean ownerHasAccess(Session session, Optional<App> app, UserStatus.Lookup users) {
-        Audience audience = app.map(App::audience).orElse(Audience.EVERYBODY);
+    public static boolean ownerHasAccess(Session session, AppPermissions app, UserStatus.Lookup users) {
+        Audience audience = app.audience();
         if (session.owner() instanceof UserId owner)
             return includes(audience, owner, users.of(owner, session.account()));
-        return !(session.owner() instanceof Visitor)
-                || app.isEmpty()
-                || audience.visitors().isPresent();
+        return !(session.owner() instanceof Visitor) || audience.visitors().isPresent();
     }
 
-    private static boolean guestHasAccess(Participant guest, Optional<App> app, UserStatus.Lookup users) {
+    private static boolean guestHasAccess(Participant guest, AppPermissions app, UserStatus.Lookup users) {
         UserStatus status = users.of(guest.user(), guest.account());
         // Without a link, the guest was admitted as an administrator.
         boolean asAdministrator = guest.link().isEmpty() && includes(ADMINISTRATORS, guest.user(), status);
@@ -235,16 +230,14 @@ public final class AccessPolicy {
     }
 
     /// Whether a share link to a session of this app may admit the user.
-    public static boolean mayJoinByLink(UserId user, Optional<App> app, UserStatus.Lookup users) {
+    public static boolean mayJoinByLink(UserId user, AppPermissions app, UserStatus.Lookup users) {
         return includes(audienceOfLinks(app), user, users.of(user, Optional.empty()));
     }
 
     /// Returns the users whom a sharing link may admit. For a published app, this is the audience that the app's
     /// owners have chosen. For any other app, the session's owner may invite anyone.
-    private static Audience audienceOfLinks(Optional<App> app) {
-        return app.filter(it -> it.launching().published().isPresent())
-                .map(App::audience)
-                .orElse(Audience.EVERYBODY);
+    private static Audience audienceOfLinks(AppPermissions app) {
+        return app.publishedApp().isPresent() ? app.audience() : Audience.EVERYBODY;
     }
 
     private static boolean includes(Audience audience, UserId user, UserStatus status) {
@@ -252,7 +245,7 @@ public final class AccessPolicy {
             case UserStatus.Active(var groups) -> audience.includes(new Principal(user, groups, Set.of()));
             // Only the gateway knows this user's groups. It checked them when the user started or joined the session.
             case UserStatus.Unknown() ->
-                !audience.groups().isEmpty() || audience.includes(new Principal(user, Set.of(), Set.of()));
+                audience.hasGroups() || audience.includes(new Principal(user, Set.of(), Set.of()));
             case UserStatus.Disabled(), UserStatus.FormerAccount() -> false;
         };
     }

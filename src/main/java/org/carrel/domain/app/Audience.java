@@ -32,6 +32,8 @@ public record Audience(
     /// A group that has no members, because a real group's name cannot contain a line break.
     private static final String EMPTY_GROUP = "nobody\n";
 
+    public static final Audience NOBODY = only(Set.of(), Set.of());
+
     public Audience {
         users = Set.copyOf(users);
         groups = Set.copyOf(groups);
@@ -64,6 +66,18 @@ public record Audience(
         Set<UserId> all = new HashSet<>(users);
         all.addAll(more);
         return new Audience(all, groups, visitors, sharing, managers, embedding);
+    }
+
+    /// Returns a copy that lists only those of its users who are among `relevant`. The groups stay.
+    public Audience limitedTo(Set<UserId> relevant) {
+        if (isEverybody()) return this;
+        Audience listed = only(relevant.stream().filter(users::contains).collect(Collectors.toSet()), groups);
+        return new Audience(listed.users, listed.groups, visitors, sharing, managers, embedding);
+    }
+
+    /// Returns whether a user can be included through a group.
+    public boolean hasGroups() {
+        return groups.stream().anyMatch(group -> !group.equals(EMPTY_GROUP));
     }
 
     public boolean isEverybody() {

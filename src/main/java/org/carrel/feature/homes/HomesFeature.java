@@ -114,6 +114,7 @@ public final class HomesFeature implements Feature, StoredHomes {
             @Override
             public void attach(SessionServices sessions) {
                 node.closer.add(closer);
+                homes.followSessions(sessions.agent::homesOf);
             }
 
             @Override
@@ -145,7 +146,7 @@ public final class HomesFeature implements Feature, StoredHomes {
         // last shutdown. A pod or job has no home here, even if its app has since been changed to `engine: local`.
         if (node.settings.node().engine().isEmpty())
             for (Session session : running.sessions().agent.current().sessions().values())
-                if (session.state().isLive()) homes.recordStart(session.key());
+                if (session.state().isLive()) homes.recordAdopted(session.key());
         HomeService service = closer.add(new LocalHomeService(
                 homes, launcher.homes(), launcher.copies(), cluster.views, cluster.nodes, node.time));
         Optional<ReplicaLimits> limits = node.settings.of(ReplicaSettings.SECTION);

@@ -1,19 +1,14 @@
 package org.carrel.session.agent;
 
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.cluster.view.SessionChanges;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
-import org.carrel.config.catalog.AppCatalog;
-import org.carrel.domain.app.AppId;
-import org.carrel.domain.app.Audience;
-import org.carrel.domain.app.Service;
+import org.carrel.domain.access.AppPermissions;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -27,21 +22,19 @@ import org.carrel.domain.user.UserId;
 final class AccessRightsMonitor {
     private final UserStatuses users;
     private final Views views;
-    private final AppCatalog appCatalog;
+    private final SessionApps apps;
     private final AgentEventLoop eventLoop;
     private final SessionSharing sharing;
     private final AtomicLong appsVersion = new AtomicLong();
-    private Map<AppId, Optional<AppRights>> seenApps = Map.of();
+    private Map<LiveSessions.AppKey, AppPermissions> seenApps = Map.of();
     private long announcedVersion;
     private final SessionChanges changes = new SessionChanges();
 
-    private record AppRights(Audience audience, Optional<Service> service) {}
-
     AccessRightsMonitor(
-            UserStatuses users, Views views, AppCatalog appCatalog, AgentEventLoop eventLoop, SessionSharing sharing) {
+            UserStatuses users, Views views, SessionApps apps, AgentEventLoop eventLoop, SessionSharing sharing) {
         this.users = users;
         this.views = views;
-        this.appCatalog = appCatalog;
+        this.apps = apps;
         this.eventLoop = eventLoop;
         this.sharing = sharing;
     }
@@ -54,12 +47,14 @@ final class AccessRightsMonitor {
 
     /// Called once a second by one thread.
     void check(LiveSessions live) throws InterruptedException {
-        checkApps(live.apps());
+        checkApps(live);
         long version = version();
         View view = views.current();
-        List<Session> changed = changes.advanceTo(view).changed();
-        for (Session session :
-                version == announcedVersion ? changed : view.sessions().values())
+        SessionChanges.Difference difference = changes.advanceTo(view);
+        Collection<Session> affected = version == announcedVersion
+                ? difference.changed()
+                : view.sessions().values();
+        for (Session session : affected)
             if (session.state().isLive()
                     && !(session.state() instanceof SessionState.Draining)
                     && users.isOwnerGone(session))
@@ -68,17 +63,15 @@ final class AccessRightsMonitor {
         for (Session session : live.withParticipants()) dismissFormerAccounts(session);
         if (version != announcedVersion) eventLoop.rightsChanged();
         announcedVersion = version;
+        apps.save(affected);
+        if (!difference.removed().isEmpty()) apps.forgetRemoved();
     }
 
-    private void checkApps(Set<AppId> inUse) {
-        Map<AppId, Optional<AppRights>> apps = new HashMap<>();
-        for (AppId app : inUse) apps.put(app, rightsOf(app));
-        if (!seenApps.entrySet().containsAll(apps.entrySet())) appsVersion.incrementAndGet();
-        seenApps = apps;
-    }
-
-    private Optional<AppRights> rightsOf(AppId id) {
-        return appCatalog.definition(id).map(app -> new AppRights(app.audience(), app.service()));
+    private void checkApps(LiveSessions live) {
+        Map<LiveSessions.AppKey, AppPermissions> current = new HashMap<>();
+        live.onePerApp().forEach((app, session) -> current.put(app, apps.rightsOf(session)));
+        if (!seenApps.entrySet().containsAll(current.entrySet())) appsVersion.incrementAndGet();
+        seenApps = current;
     }
 
     private void dismissFormerAccounts(Session session) throws InterruptedException {

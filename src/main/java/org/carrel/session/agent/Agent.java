@@ -81,6 +81,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     private final LogRotation rotation;
     private final SessionReserver newSessions;
     private final NodeDrain drain;
+    private final SessionApps sessionApps;
     private final SessionAccess sessionAccess;
     private final SessionSharing sessionSharing;
     private final OrphanWorkloads orphans;
@@ -216,14 +217,23 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.eventLoop = new AgentEventLoop(
                 start.next(), time, viewPublisher, effectRunner::execute, state -> facts(state, now));
         this.guests = new GuestMonitor(agentContext);
-        this.sessionSharing = new SessionSharing(agentContext, users, viewPublisher, appCatalog, eventLoop);
+        this.sessionApps = new SessionApps(agentContext, viewPublisher, appCatalog);
+        this.sessionSharing = new SessionSharing(agentContext, users, viewPublisher, sessionApps, eventLoop);
         AccessRightsMonitor rights =
-                new AccessRightsMonitor(users, viewPublisher, appCatalog, eventLoop, sessionSharing);
+                new AccessRightsMonitor(users, viewPublisher, sessionApps, eventLoop, sessionSharing);
         this.sessionMonitor = new SessionMonitor(agentContext, viewPublisher, appCatalog, eventLoop, guests, rights);
         this.drain = new NodeDrain(agentContext, viewPublisher, eventLoop);
         this.newSessions = new SessionReserver(
-                agentContext, users, viewPublisher, appCatalog, eventLoop, guests, sessionMonitor, warmSupervisor);
-        this.sessionAccess = new SessionAccess(agentContext, users, viewPublisher, appCatalog, rights);
+                agentContext,
+                users,
+                viewPublisher,
+                appCatalog,
+                sessionApps,
+                eventLoop,
+                guests,
+                sessionMonitor,
+                warmSupervisor);
+        this.sessionAccess = new SessionAccess(agentContext, users, viewPublisher, sessionApps, rights);
         eventLoop.open(start.effects());
         this.rotation = new LogRotation(agentContext, viewPublisher);
         sessionMonitor.open();
@@ -369,6 +379,12 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         return agentContext.runtimeOf(id).map(SessionRuntime::observation).orElse(SessionObservation.NOTHING);
     }
 
+    /// Returns whose home directories a running session may use, regardless of its app's current settings. For a
+    /// session on another node, the result is empty unless the app has left the catalog.
+    public Set<Owner> homesOf(SessionKey key) {
+        return sessionApps.homesOf(key);
+    }
+
     /// Returns the app directories that this node's live sessions were started from.
     public Set<Path> appDirectoriesInUse() {
         return agentContext.runtimes().values().stream()
@@ -434,6 +450,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         rotation.close();
         effectRunner.close();
         eventLoop.close();
+        sessionApps.save(current().sessions().values());
         viewPublisher.close();
         try {
             lock.close();

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.carrel.cluster.view.SessionTable;
 import org.carrel.domain.app.AppId;
@@ -18,11 +19,14 @@ import org.carrel.launch.Launcher;
 /// when a session has changed, so that these checks skip idle sessions.
 final class LiveSessions {
     private final SessionTable table;
-    private final Set<AppId> apps = new HashSet<>();
     private final List<Session> ready = new ArrayList<>();
+    private final Map<AppKey, Session> onePerApp = new HashMap<>();
     private final List<Session> withParticipants = new ArrayList<>();
     private final Map<Handle, List<Session>> readyByHandle = new HashMap<>();
     private final Map<String, Set<Handle>> handlesByLauncher = new HashMap<>();
+
+    /// Identifies an app. Sessions of different apps have the same address if one app has replaced another.
+    record AppKey(AppId address, Optional<String> publishedApp) {}
 
     LiveSessions(SessionTable table) {
         this.table = table;
@@ -30,7 +34,7 @@ final class LiveSessions {
     }
 
     private void add(Session session) {
-        apps.add(session.app());
+        onePerApp.putIfAbsent(new AppKey(session.app(), session.publishedApp()), session);
         if (!session.sharing().participants().isEmpty()) withParticipants.add(session);
         if (session.state() instanceof SessionState.Ready(var workload)) {
             ready.add(session);
@@ -46,8 +50,8 @@ final class LiveSessions {
         return current == table ? this : new LiveSessions(current);
     }
 
-    Set<AppId> apps() {
-        return apps;
+    Map<AppKey, Session> onePerApp() {
+        return onePerApp;
     }
 
     List<Session> ready() {

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Header;
 import org.carrel.cluster.view.Views;
-import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.FrontRules;
 import org.carrel.domain.app.Service;
@@ -45,7 +44,7 @@ final class SessionAccess implements Admission {
     private static final Logger log = LoggerFactory.getLogger(SessionAccess.class);
 
     private final Views views;
-    private final AppCatalog appCatalog;
+    private final SessionApps apps;
     private final AccessRightsMonitor rights;
     private final UserStatuses users;
     private final Map<SessionId, SessionRuntime> sessionRuntimes;
@@ -53,13 +52,9 @@ final class SessionAccess implements Admission {
     private final InstantSource time;
 
     SessionAccess(
-            AgentContext agentContext,
-            UserStatuses users,
-            Views views,
-            AppCatalog appCatalog,
-            AccessRightsMonitor rights) {
+            AgentContext agentContext, UserStatuses users, Views views, SessionApps apps, AccessRightsMonitor rights) {
         this.views = views;
-        this.appCatalog = appCatalog;
+        this.apps = apps;
         this.rights = rights;
         this.users = users;
         this.sessionRuntimes = agentContext.runtimes();
@@ -72,8 +67,7 @@ final class SessionAccess implements Admission {
         return views.current()
                 .session(accessRequest.session())
                 .map(this::withoutExpiredGuests)
-                .filter(session ->
-                        AccessPolicy.admits(accessRequest.by(), session, appCatalog.definition(session.app()), users))
+                .filter(session -> AccessPolicy.admits(accessRequest.by(), session, apps.rightsOf(session), users))
                 .filter(session -> supportsTraffic(session, accessRequest.kind()))
                 .map(session -> open(session, accessRequest.by()))
                 .orElseGet(Verdict.Absent::new);
@@ -135,9 +129,8 @@ final class SessionAccess implements Admission {
     }
 
     private int maxConnections(Session session) {
-        return appCatalog
-                .find(session.app())
-                .flatMap(entry -> entry.app().service())
+        return apps.rightsOf(session)
+                .service()
                 .flatMap(Service::front)
                 .map(FrontRules::connections)
                 .orElse(FrontRules.DEFAULT_CONNECTIONS);
@@ -195,7 +188,7 @@ final class SessionAccess implements Admission {
         private boolean isAllowed(Session session) {
             return session.state() instanceof Ready
                     && role(session, principal).equals(role)
-                    && AccessPolicy.admits(principal, session, appCatalog.definition(session.app()), users);
+                    && AccessPolicy.admits(principal, session, apps.rightsOf(session), users);
         }
 
         @Override

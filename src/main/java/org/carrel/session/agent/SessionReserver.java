@@ -29,6 +29,7 @@ record SessionReserver(
         UserStatuses users,
         ViewPublisher viewPublisher,
         AppCatalog appCatalog,
+        SessionApps sessionApps,
         AgentEventLoop eventLoop,
         GuestMonitor guests,
         SessionMonitor sessionMonitor,
@@ -128,12 +129,14 @@ record SessionReserver(
             guests.expect(key.owner(), entry.get().app());
             App app = entry.get().app().withSelection(reserve.selection());
             Optional<String> fingerprint = warmFingerprint(app);
-            return eventLoop.request(reserve.event(
+            return requestSession(
                     app,
-                    AgentContext.newId(),
-                    fingerprint,
-                    newSharedSessionId(app, fingerprint),
-                    users.accountOf(key.owner())));
+                    reserve.event(
+                            app,
+                            AgentContext.newId(),
+                            fingerprint,
+                            newSharedSessionId(app, fingerprint),
+                            users.accountOf(key.owner())));
         }
         return Optional.of(findLiveSession(key)
                 .<NodeAnswer>map(NodeAnswer.Existing::new)
@@ -152,10 +155,16 @@ record SessionReserver(
                 fingerprint,
                 newSharedSessionId(app, fingerprint),
                 users.accountOf(key.owner()));
-        return eventLoop
-                .request(event)
+        return requestSession(app, event)
                 .map(SessionReserver::toStartResult)
                 .orElseGet(() -> new StartResult.Impossible(BUSY));
+    }
+
+    private Optional<NodeAnswer> requestSession(App app, NodeEvent event) throws InterruptedException {
+        Optional<NodeAnswer> answer = eventLoop.request(event);
+        if (answer.isPresent() && answer.get() instanceof NodeAnswer.Granted(var session))
+            sessionApps.recordStart(session, app);
+        return answer;
     }
 
     /// If several users share each process of the app, returns an ID to use in case a new shared process is needed.

@@ -5,9 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.cluster.view.Views;
-import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
-import org.carrel.domain.app.App;
+import org.carrel.domain.access.AppPermissions;
 import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEvent;
@@ -31,29 +30,25 @@ final class SessionSharing {
     private final AgentContext agentContext;
     private final UserStatuses users;
     private final Views views;
-    private final AppCatalog appCatalog;
+    private final SessionApps apps;
     private final AgentEventLoop eventLoop;
     /// Serializes writes, so that the file always reflects the latest change.
     private final ReentrantLock writeLock = new ReentrantLock();
 
     SessionSharing(
-            AgentContext agentContext,
-            UserStatuses users,
-            Views views,
-            AppCatalog appCatalog,
-            AgentEventLoop eventLoop) {
+            AgentContext agentContext, UserStatuses users, Views views, SessionApps apps, AgentEventLoop eventLoop) {
         this.agentContext = agentContext;
         this.users = users;
         this.views = views;
-        this.appCatalog = appCatalog;
+        this.apps = apps;
         this.eventLoop = eventLoop;
     }
 
     SharingAnswer change(SessionId id, UserId by, SharingChange wanted) throws InterruptedException {
         Optional<Session> session = views.current().session(id);
         if (session.isEmpty()) return new Refused("the session no longer exists");
-        Optional<App> app = appCatalog.definition(session.get().app());
-        SharingRules rules = app.map(it -> it.audience().sharing()).orElse(SharingRules.DEFAULT);
+        AppPermissions app = apps.rightsOf(session.get());
+        SharingRules rules = app.audience().sharing();
         Optional<String> problem =
                 denial(session.get(), app, by, wanted).or(() -> findProblem(session.get(), wanted, rules));
         if (problem.isPresent()) return new Refused(problem.get());
@@ -69,7 +64,7 @@ final class SessionSharing {
     }
 
     /// Returns the reason why the access policy denies the change, if it does. Revoking access is always allowed.
-    private Optional<String> denial(Session session, Optional<App> app, UserId by, SharingChange wanted) {
+    private Optional<String> denial(Session session, AppPermissions app, UserId by, SharingChange wanted) {
         boolean grantsAccess = switch (wanted) {
             case SharingChange.Offer _, SharingChange.Join _, SharingChange.Ask _ -> true;
             case SharingChange.Answer answer -> answer.yes();

@@ -135,7 +135,7 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
     /// Returns whether the app's access rules let the user join through a sharing link. The session's node repeats
     /// this check, but may not know the user's groups.
     private boolean mayJoinByLink(UserId user, Session session) {
-        return AccessPolicy.mayJoinByLink(user, lookup.appOf(session), lookup.users());
+        return AccessPolicy.mayJoinByLink(user, lookup.rightsOf(session), lookup.users());
     }
 
     private Answer cannotJoin(Request request, String reason) {

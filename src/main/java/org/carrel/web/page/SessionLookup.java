@@ -9,8 +9,10 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.access.AppPermissions;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.EndParts;
@@ -69,11 +71,26 @@ public record SessionLookup(
         return findOwnSession(id, principal)
                 .or(() -> findSession(id)
                         .filter(it -> it.sharing().participant(principal.user()).isPresent())
-                        .filter(it -> AccessPolicy.admits(principal, it, appOf(it), users)));
+                        .filter(it -> AccessPolicy.admits(principal, it, rightsOf(it), users)));
     }
 
     Optional<App> appOf(Session session) {
         return catalog.definition(session.app());
+    }
+
+    /// Returns the rights for the checks that precede those of the session's node. If the app has left the catalog,
+    /// only that node knows the audience, so these checks leave the decision to it.
+    AppPermissions rightsOf(Session session) {
+        return appOf(session)
+                .map(AppPermissions::of)
+                .orElseGet(() -> AppPermissions.ofMissingApp(Audience.EVERYBODY, session.publishedApp()));
+    }
+
+    /// Returns whether the app's audience explains why the session's node has refused the session's owner.
+    boolean isRefusedByAudience(Session session) {
+        return appOf(session)
+                .filter(app -> AccessPolicy.ownerHasAccess(session, AppPermissions.of(app), users))
+                .isEmpty();
     }
 
     /// Returns whether the session's node is unreachable.

@@ -8,7 +8,6 @@ import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
-import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
@@ -171,7 +170,7 @@ record SessionUnavailablePages(
     private Answer notFound(Request request, Destination.InSession destination) throws InterruptedException {
         Optional<Session> own =
                 request.principal().flatMap(principal -> lookup.findOwnSession(destination.id(), principal));
-        if (own.isPresent() && !AccessPolicy.ownerHasAccess(own.get(), lookup.appOf(own.get()), lookup.users()))
+        if (own.filter(lookup::isRefusedByAudience).isPresent())
             return error(
                     request,
                     destination,

@@ -23,6 +23,7 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
@@ -108,7 +109,7 @@ record ToolbarPages(
         return files.serve(request.head(), below).orElseGet(() -> notFound(request));
     }
 
-    private Answer state(Request request, Destination.SessionResource destination) {
+    private Answer state(Request request, Destination.SessionResource destination) throws InterruptedException {
         // A page stops reconnecting after a 404, but a pod or job keeps running while its node is replaced.
         if (lookup.views().current().mayBeUnreported(destination.id())
                 && lookup.catalog().hasEngineApps())
@@ -119,14 +120,23 @@ record ToolbarPages(
                     "the session's server is not responding; start the app again, or try again later",
                     Duration.ofSeconds(5));
         Principal principal = request.principal().orElseThrow();
-        return lookup.findUsableSession(destination.id(), principal)
+        return findUsableSession(destination.id(), principal)
                 .map(session -> stateOf(session, request, principal.user()))
                 .orElseGet(() -> notFound(request));
     }
 
+    /// If the app has left the catalog, only the session's node knows whether a participant still has access.
+    private Optional<Session> findUsableSession(SessionId id, Principal principal) throws InterruptedException {
+        Optional<Session> session = lookup.findUsableSession(id, principal);
+        if (session.isEmpty() || session.get().owner().equals(principal.user()) || lookup.appOf(session.get()).isPresent()) return session;
+        var verdict = actions.admission().admit(new AccessRequest(id, principal, AccessRequest.Traffic.HTTP));
+        if (verdict instanceof Admission.Verdict.Open open) open.lease().close();
+        return verdict instanceof Admission.Verdict.Absent ? Optional.empty() : session;
+    }
+
     private Answer events(Request request, Destination.SessionResource destination) throws InterruptedException {
         Principal principal = request.principal().orElseThrow();
-        Optional<Session> session = lookup.findUsableSession(destination.id(), principal);
+        Optional<Session> session = findUsableSession(destination.id(), principal);
         if (session.isEmpty()) return notFound(request);
         Owner user = principal.user();
         Feed<Event> states = new ToolbarStateFeed(

@@ -3,6 +3,7 @@ package org.carrel.feature.homes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,8 +21,11 @@ import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
+import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.service.HomeService;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.PrivilegedStartup;
@@ -35,6 +39,8 @@ import org.carrel.support.FreePort;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests for which sessions a node records a home directory.
 @Tag("slow")
@@ -45,11 +51,13 @@ class HomesFeatureTest {
     Path directory;
 
     private Homes homes;
+    private HomeService moves;
     private Agent agent;
 
     private Closer openNode(Feature other, String yaml) throws Exception {
         Feature observer = node -> running -> {
             homes = node.extensions.find(Homes.class).orElseThrow();
+            moves = node.extensions.require(HomeService.class);
             agent = running.sessions().agent;
         };
         FeatureSet features = new FeatureSet(other, new HomesFeature(), observer);
@@ -77,6 +85,28 @@ class HomesFeatureTest {
         try (Closer _ = openNode(publishing, "node: {name: n1, docker: {socket: none.sock}}")) {
             homes.recordStart(KEY);
             assertThat(homes.of(KEY)).isEqualTo(new HomeLocation.Local(Optional.of(new NodeName("n1")), app.storage()));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"renamed, true", "survey, false"})
+    void a_home_stays_in_use_after_its_sessions_app_has_changed(String name, boolean keepsFiles) throws Exception {
+        String yaml = """
+                node: {name: n1, docker: {socket: none.sock}}
+                apps: {%s: {kind: web, files: %s, memory: 64M, command: [sh, -c, "exec sleep 120", "{socket}"]}}
+                """;
+        try (Closer _ = openNode(_ -> _ -> {}, yaml.formatted("survey", true))) {
+            agent.start(KEY, new RequestId("first"));
+            homes.recordStart(KEY);
+            Await.until(
+                    "the process",
+                    () -> agent.current().live(KEY).orElseThrow().state() instanceof SessionState.Starting starting
+                            && starting.workload().isPresent());
+        }
+        try (Closer _ = openNode(_ -> _ -> {}, yaml.formatted(name, keepsFiles))) {
+            var answer = moves.open(KEY.owner(), new NodeName("n2"));
+            agent.stopAll(new End.Stopped("ada"), Duration.ofSeconds(20));
+            assertThat(answer.toString()).contains("is in use by these sessions: survey");
         }
     }
 

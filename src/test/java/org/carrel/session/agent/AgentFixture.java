@@ -21,6 +21,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.idle.IdlePolicy;
@@ -152,6 +153,11 @@ public final class AgentFixture implements AutoCloseable {
 
     /// A catalog in which each user belongs to one group, named after the user.
     private final class Apps implements AppCatalog {
+        @Override
+        public boolean awaitFiles(Published published, Duration wait) {
+            return true;
+        }
+
         @Override
         public List<Entry> entries() {
             return List.copyOf(apps.values());

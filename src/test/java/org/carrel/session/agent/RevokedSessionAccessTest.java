@@ -12,9 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Published;
+import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
@@ -40,6 +42,7 @@ class RevokedSessionAccessTest {
     private static final UserId ADA = new UserId("ada");
     private static final UserId BEN = new UserId("ben");
     private static final UserId CAROL = new UserId("carol");
+    private static final Audience STATS = new Audience(Set.of(), Set.of("stats"));
     private static final String CODE = "c".repeat(64);
     private static final SharingChange NEW_LINK =
             new SharingChange.Offer("d".repeat(64), ShareRole.WORK, Duration.ofHours(1), 1);
@@ -53,6 +56,17 @@ class RevokedSessionAccessTest {
         bench = new AgentFixture(root).app("desk", "answers");
         for (String user : List.of("ada", "ben", "carol")) bench.users.setGroups(user, "stats");
         agent = bench.open();
+        startSharedSession();
+    }
+
+    private void restartAsPublishedApp() throws InterruptedException {
+        agent.stop(session.id(), new End.Stopped("ada"));
+        AgentFixture.await(agent, session.id(), "ended");
+        publishFor(ADA, BEN);
+        startSharedSession();
+    }
+
+    private void startSharedSession() throws InterruptedException {
         session = bench.startAndAwaitReady(agent, "ada", "desk");
         agent.share(session.id(), ADA, new SharingChange.Offer(CODE, ShareRole.WORK, Duration.ofHours(1), 5));
         agent.share(session.id(), BEN, new SharingChange.Join(CODE));
@@ -66,6 +80,7 @@ class RevokedSessionAccessTest {
 
     @Test
     void an_owner_who_is_taken_off_the_audience_is_disconnected_together_with_the_guests() throws Exception {
+        restartAsPublishedApp();
         Lease adas = open(ADA);
         Lease bens = open(BEN);
         long version = agent.current().version();
@@ -103,6 +118,7 @@ class RevokedSessionAccessTest {
 
     @Test
     void a_link_to_a_published_app_admits_only_its_audience() throws Exception {
+        restartAsPublishedApp();
         Lease adas = open(ADA);
         Lease bens = open(BEN);
         bench.users.setGroups("carol", "admin");
@@ -116,6 +132,7 @@ class RevokedSessionAccessTest {
 
     @Test
     void an_admitted_administrator_outside_the_audience_has_access_until_demoted() throws Exception {
+        restartAsPublishedApp();
         bench.users.setGroups("carol", "admin");
         publishFor(ADA);
         agent.share(session.id(), CAROL, new SharingChange.Ask(ShareRole.WORK, false));
@@ -204,6 +221,104 @@ class RevokedSessionAccessTest {
         assertEndedForFormerAccount();
     }
 
+    @Test
+    void the_last_audience_of_a_removed_app_still_applies_also_after_a_restart() throws Exception {
+        setAudience(STATS, Launching.ORDINARY);
+        Lease adas = open(ADA);
+        bench.apps.clear();
+        bench.users.setGroups("ada", "other");
+        assertThat(adas.stillAllowed()).isFalse();
+        assertClosedToAll();
+        restartAgent();
+        assertClosedToAll();
+        bench.users.setGroups("ada", "stats");
+        open(ADA);
+        open(BEN);
+    }
+
+    @Test
+    void a_changed_audience_is_saved_without_a_request_or_a_shutdown() throws Exception {
+        setAudience(new Audience(Set.of(CAROL), Set.of()), Launching.ORDINARY);
+        Await.until(
+                "the saved audience includes nobody in the session",
+                () -> RememberedAppFile.read(journal())
+                        .filter(it -> it.audience().equals(Audience.NOBODY))
+                        .isPresent());
+    }
+
+    @Test
+    void removing_an_app_does_not_turn_sharing_on() throws Exception {
+        setAudience(STATS.with(new SharingRules(false, false)), Launching.ORDINARY);
+        agent.close();
+        bench.apps.clear();
+        agent = bench.open();
+        open(ADA);
+        assertThat(agent.share(session.id(), ADA, NEW_LINK)).isInstanceOf(SharingAnswer.Refused.class);
+    }
+
+    @Test
+    void a_deleted_published_app_does_not_readmit_an_excluded_guest() throws Exception {
+        restartAsPublishedApp();
+        publishFor(ADA);
+        agent.close();
+        bench.apps.clear();
+        agent = bench.open();
+        open(ADA);
+        assertThat(admit(BEN)).isInstanceOf(Verdict.Absent.class);
+    }
+
+    @Test
+    void publishing_at_the_address_of_a_removed_app_gives_no_access_to_its_sessions() throws Exception {
+        setAudience(new Audience(Set.of(CAROL), Set.of()), Launching.ORDINARY);
+        assertClosedToAll();
+        publishFor(ADA, BEN);
+        assertClosedToAll();
+    }
+
+    @Test
+    void a_session_follows_the_audience_of_a_published_app_that_has_moved() throws Exception {
+        restartAsPublishedApp();
+        Lease adas = open(ADA);
+        Launching published = bench.apps.remove(session.app()).app().launching();
+        bench.app("moved", "answers");
+        setAudience(new AppId("moved"), new Audience(Set.of(CAROL), Set.of()), published);
+        Await.until("the owner is disconnected", () -> !adas.stillAllowed());
+    }
+
+    @Test
+    void a_session_of_an_earlier_version_gets_its_audience_at_the_upgrade() throws Exception {
+        agent.close();
+        Files.delete(journal().resolve(RememberedAppFile.NAME));
+        setAudience(STATS, Launching.ORDINARY);
+        bench.open().close();
+        bench.apps.clear();
+        agent = bench.open();
+        open(ADA);
+        bench.users.setGroups("ada", "other");
+        assertClosedToAll();
+    }
+
+    @Test
+    void a_session_whose_app_is_unknown_protects_its_home_and_is_closed_until_the_app_returns() throws Exception {
+        agent.close();
+        Files.writeString(journal().resolve(RememberedAppFile.NAME), "{}");
+        bench.apps.clear();
+        agent = bench.open();
+        assertClosedToAll();
+        assertThat(agent.homesOf(session.key())).contains(ADA);
+        bench.app("desk", "answers");
+        open(ADA);
+    }
+
+    private Path journal() {
+        return bench.state.resolve("journal/" + session.id());
+    }
+
+    private void restartAgent() throws IOException {
+        agent.close();
+        agent = bench.open();
+    }
+
     /// Rewrites the journal as version c597d6f5 wrote it.
     private static void removeAccounts(Path directory) throws IOException {
         Path sharing = directory.resolve("sharing");
@@ -267,7 +382,11 @@ class RevokedSessionAccessTest {
     }
 
     private void setAudience(Audience audience, Launching launching) {
-        App app = bench.apps.get(session.app()).app();
+        setAudience(session.app(), audience, launching);
+    }
+
+    private void setAudience(AppId id, Audience audience, Launching launching) {
+        App app = bench.apps.get(id).app();
         App changed = new App(
                 app.id(),
                 app.kind(),

@@ -289,7 +289,8 @@ class SessionAdoptionTest {
             assertThat(agent.current().session(session.id())).contains(session);
             try (var left = Files.list(kept)) {
                 assertThat(left.map(file -> file.getFileName().toString()))
-                        .containsExactlyInAnyOrder(SessionJournal.RECORD, SessionJournal.BACKUP);
+                        .containsExactlyInAnyOrder(
+                                SessionJournal.RECORD, SessionJournal.BACKUP, RememberedAppFile.NAME);
             }
             assertThat(never).doesNotExist();
             assertThat(damaged.resolve(SessionJournal.RECORD))

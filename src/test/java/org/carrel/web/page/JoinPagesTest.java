@@ -102,6 +102,15 @@ class JoinPagesTest {
     }
 
     @Test
+    void the_toolbar_of_a_removed_app_is_closed_to_a_participant_whom_the_node_refuses() {
+        join("code=" + createLink("{}"));
+        ben.visit("http://" + origin + "/");
+        fixture.agent.removeApp(session.app());
+        assertThat(ben.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(404);
+        assertThat(ada.send(at("GET", "/.carrel/state").fetch()).status()).isEqualTo(200);
+    }
+
+    @Test
     void a_link_shows_the_owner_and_joins_the_session_only_after_a_click() {
         String code = createLink("{\"role\":\"work\"}");
         assertThat(text(ben.visit("/join?code=" + code))).contains("\"owner\":\"ada\"", "\"role\":\"work\"");

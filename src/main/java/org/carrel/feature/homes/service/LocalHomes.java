@@ -48,11 +48,12 @@ public final class LocalHomes implements Homes, HomeGuard {
     private final Queue<Owner> writers = new ConcurrentLinkedQueue<>();
 
     private volatile Consumer<Owner> useListener = _ -> {};
+    private volatile Function<SessionKey, Set<Owner>> homesAtStart = _ -> Set.of();
     private final FormerHomes formerHomes = new FormerHomes();
     private final Map<Owner, AccountId> ownersAtStart = new HashMap<>();
 
     /// Create this object before the replicated store receives records from other nodes.
-    /// @param homeOwner returns whose directory a session uses: the user's or the app's. Returns empty if the
+    /// @param homeOwner returns whose directory a new session uses: the user's or the app's. Returns empty if the
     ///     session uses neither
     public LocalHomes(HomeRegistry registry, Function<SessionKey, Optional<Owner>> homeOwner) {
         this.registry = registry;
@@ -222,9 +223,25 @@ public final class LocalHomes implements Homes, HomeGuard {
         return closed.containsKey(user) || arriving.contains(user);
     }
 
-    /// Whether a session with this key works with this user's files.
+    /// Sets the source of the directories that running sessions were started with. Their apps may have been changed,
+    /// renamed or removed since.
+    public void followSessions(Function<SessionKey, Set<Owner>> source) {
+        homesAtStart = source;
+    }
+
+    /// Records a session that was already running when Carrel started.
+    public void recordAdopted(SessionKey key) {
+        recordStart(key);
+        homesAtStart.apply(key).stream().filter(registry::isHere).forEach(this::recordUse);
+    }
+
+    /// Whether the running session with this key works with this user's files.
     boolean usesHomeOf(SessionKey key, Owner user) {
-        return homeOwner.apply(key).filter(user::equals).isPresent();
+        return homesOf(key).anyMatch(user::equals);
+    }
+
+    private Stream<Owner> homesOf(SessionKey running) {
+        return Stream.concat(homeOwner.apply(running).stream(), homesAtStart.apply(running).stream());
     }
 
     /// Returns the users whose home is used by a session on this node, or is being changed outside a session.
@@ -232,7 +249,7 @@ public final class LocalHomes implements Homes, HomeGuard {
         Stream<Owner> withSessions = view.sessions().values().stream()
                 .filter(session ->
                         session.node().equals(me()) && session.state().isLive())
-                .flatMap(session -> homeOwner.apply(session.key()).stream());
+                .flatMap(session -> homesOf(session.key()));
         return Stream.concat(withSessions, writers.stream()).collect(Collectors.toSet());
     }
 
