@@ -188,7 +188,8 @@ public final class AccessPolicy {
                 .isPresent();
     }
 
-    private static boolean admitsToService(Principal who, Session replica, AppPermissions app, UserStatus.Lookup users) {
+    private static boolean admitsToService(
+            Principal who, Session replica, AppPermissions app, UserStatus.Lookup users) {
         // Gateways and TCP fronts authorize their client first, and then connect in the service's own name.
         if (replica.owner().equals(who.user())) return true;
         Optional<Service> service = app.service();

@@ -30,6 +30,7 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.homes.api.ReplicaLocator;
@@ -193,7 +194,9 @@ public final class HomesFeature implements Feature, StoredHomes {
         HomeReconciler caretaker =
                 openCaretaker(node, closer, cluster.views, Optional.of(homes), Optional.of(replicator));
         node.extensions.provide(AlertSource.class, replicator);
-        replicas.start(() -> Stream.concat(caretaker.activeAlerts().stream(), replicator.activeAlerts().stream())
+        replicas.start(() -> Stream.<AlertSource>concat(
+                        Stream.of(caretaker, replicator), node.extensions.all(HomeAlerts.class).stream())
+                .flatMap(source -> source.activeAlerts().stream())
                 .toList());
         replicator.start();
         caretaker.start();

@@ -1,6 +1,7 @@
 package org.carrel.feature.quotas;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -14,11 +15,16 @@ import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.CollectedWork;
+import org.carrel.feature.files.api.FileEntry;
+import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.quotas.disk.DiskBanners;
 import org.carrel.feature.quotas.disk.DiskCommand;
@@ -102,22 +108,41 @@ public final class QuotasFeature implements Feature {
     private static void startTerms(NodeContext node, RunningNode running, FileEraser eraser) {
         node.closer.add(eraser).start();
         node.extensions.provide(AlertSource.class, eraser);
+        node.extensions.provide(HomeAlerts.class, eraser::activeAlerts);
         UserServices users = node.users;
         TermMembers members = new TermMembers(
                 users.registry,
                 users.administration.profiles(),
                 users.file::accounts,
                 node.extensions.require(HomeLocator.class),
-                user -> node.settings.sessions().accounts().accountOf(user).isPresent());
+                user -> node.settings.sessions().accounts().accountOf(user).isPresent(),
+                node.extensions.find(CollectedWork.class).orElse(Set::of));
         TermService terms = node.closer.add(new TermService(new TermService.Parts(
                 members,
                 users.administration,
                 eraser,
-                (account, to) -> files(node).pack(account, to),
+                homeReader(node),
                 running.cluster().views,
                 running.cluster().sessions,
-                node.apps.catalog()::hasEngineApps)));
+                node.apps.catalog()::hasEngineApps,
+                node.time)));
         running.web().addRoutes(new TermResources(terms, node.audit).routes());
+    }
+
+    private static TermService.HomeReader homeReader(NodeContext node) {
+        return new TermService.HomeReader() {
+            @Override
+            public List<FileEntry> topLevel(AccountId account) throws IOException, InterruptedException {
+                return files(node)
+                        .list(account, HomePath.ROOT, FileSource.HOME, "", AccountFiles.MAX_PAGE_ENTRIES)
+                        .entries();
+            }
+
+            @Override
+            public List<String> pack(AccountId account, OutputStream to) throws IOException, InterruptedException {
+                return files(node).pack(account, to);
+            }
+        };
     }
 
     public static List<Routes.Row> pages(PageResponses responses) {

@@ -23,7 +23,8 @@ record AsideDirectories(HomesDirectory homes, boolean separateUids) implements F
     private static final String UNLOCK = "find \"$1\" -xdev -type d ! -perm -u+rwx -exec chmod u+rwx {} \\; ; ";
 
     /// Returns the name of the label that records a directory's account. Unlike the directory's own label, this label
-    /// does not cause the directory to be returned to the user.
+    /// does not cause the directory to be returned to the user. It has a lineage if another directory has taken
+    /// this one's place as the home.
     static String accountLabel(String directory) {
         return ".account" + directory;
     }
@@ -45,7 +46,8 @@ record AsideDirectories(HomesDirectory homes, boolean separateUids) implements F
 
     private HomeLabel labelOf(String name) throws IOException {
         HomeLabel own = homes.labels().read(name);
-        return own.account().isPresent() ? own.accountOnly() : homes.labels().read(accountLabel(name));
+        HomeLabel recorded = homes.labels().read(accountLabel(name));
+        return own.equals(HomeLabel.NONE) || recorded.lineage().isPresent() ? recorded : own;
     }
 
     @Override

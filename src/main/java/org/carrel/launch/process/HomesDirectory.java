@@ -22,9 +22,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
@@ -195,6 +198,8 @@ final class HomesDirectory implements StoredCopies {
     public boolean relabel(StoredCopy copy, HomeLabel label) throws IOException {
         return ifUnchanged(copy, () -> {
             labels.write(name(copy), label);
+            if (copy.kind() == Kind.HELD && label.equals(HomeLabel.NONE))
+                writeAccountLabel(name(copy), copy.label().accountOnly());
             return true;
         });
     }
@@ -205,9 +210,14 @@ final class HomesDirectory implements StoredCopies {
             Path files = files(copy);
             HomeLabel label = copy.label();
             if (isAccountGone && copy.kind() == Kind.HOME && isOfSystemAccount(files)) return false;
-            moveAside(copy.user(), files, label, content(files) == Content.FILES);
+            boolean hasFiles = content(files) == Content.FILES;
+            moveAside(
+                    copy.user(),
+                    files,
+                    hasFiles ? label : HomeLabel.NONE,
+                    hasFiles && !isAccountGone ? displaced(label) : label.accountOnly());
             boolean keepsSnapshots = copy.kind() == Kind.REPLICA && !isAccountGone;
-            if (!keepsSnapshots) moveAside(copy.user(), homes.resolve(name(copy)), label, false);
+            if (!keepsSnapshots) moveAside(copy.user(), homes.resolve(name(copy)), HomeLabel.NONE, label.accountOnly());
             // Keep the account in the label, because it identifies the owner of the remaining snapshots.
             labels.write(name(copy), keepsSnapshots ? label.accountOnly() : HomeLabel.NONE);
             return true;
@@ -237,8 +247,12 @@ final class HomesDirectory implements StoredCopies {
     /// Renames the user's home directory to `.aside.<user>.<time>` and removes its label, so that Carrel never
     /// returns the directory to the user.
     void setAside(Owner user) throws IOException {
+        setAside(user, HomeLabel::accountOnly);
+    }
+
+    private void setAside(Owner user, UnaryOperator<HomeLabel> accountLabel) throws IOException {
         labels.locked(user, () -> {
-            moveAside(user, homes.resolve(user.value()), labels.read(user.value()), false);
+            moveAside(user, homes.resolve(user.value()), HomeLabel.NONE, accountLabel.apply(labels.read(user.value())));
             labels.write(user.value(), HomeLabel.NONE);
             return true;
         });
@@ -247,25 +261,37 @@ final class HomesDirectory implements StoredCopies {
     /// Makes `files` the user's home, and sets the previous home aside.
     void install(Owner user, Path files, HomeLabel label) throws IOException {
         labels.locked(user, () -> {
-            setAside(user);
+            setAside(user, HomesDirectory::displaced);
             labels.write(user.value(), label.withoutTransfer());
             return Files.move(files, homes.resolve(user.value()), StandardCopyOption.ATOMIC_MOVE);
         });
     }
 
-    /// @param isToBeReturned whether the directory keeps its label, so that its owner gets it back
-    private void moveAside(Owner user, Path directory, HomeLabel label, boolean isToBeReturned) throws IOException {
+    /// Returns the account label for a directory whose place another one takes. The directory may have changed since
+    /// its last generation, so it gets a lineage that no other copy includes.
+    private static HomeLabel displaced(HomeLabel label) {
+        HomeLabel account = label.accountOnly();
+        return label.lineage().isPresent() ? account.with(Lineage.start(UUID.randomUUID())) : account;
+    }
+
+    private void writeAccountLabel(String directory, HomeLabel label) {
+        try {
+            labels.write(AsideDirectories.accountLabel(directory), label);
+        } catch (IOException diskFull) {
+            // Only a later deletion uses this label, and it can also handle a directory without one.
+        }
+    }
+
+    /// @param label `HomeLabel.NONE`, unless the directory's owner is to get it back
+    /// @param accountLabel see `AsideDirectories.accountLabel`
+    private void moveAside(Owner user, Path directory, HomeLabel label, HomeLabel accountLabel) throws IOException {
         if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) return;
         Instant time = Instant.now();
         while (Files.exists(homes.resolve(ASIDE + user + "." + TIME.format(time)), LinkOption.NOFOLLOW_LINKS))
             time = time.plusMillis(1);
         String name = ASIDE + user + "." + TIME.format(time);
-        labels.write(name, isToBeReturned ? label : HomeLabel.NONE);
-        try {
-            labels.write(AsideDirectories.accountLabel(name), label.accountOnly());
-        } catch (IOException diskFull) {
-            // Only a later deletion uses this label, and it can also handle a directory without one.
-        }
+        labels.write(name, label);
+        writeAccountLabel(name, accountLabel);
         Files.move(directory, homes.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         seal(homes.resolve(name));
     }

@@ -25,6 +25,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
 import org.carrel.launch.storage.HomeFiles;
+import org.carrel.launch.storage.LabelHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

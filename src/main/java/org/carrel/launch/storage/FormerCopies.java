@@ -6,8 +6,10 @@ import org.carrel.domain.home.StoredCopy;
 
 /// The former home directories, replicas and snapshots that were set aside on this node's disk. Every method may block.
 public interface FormerCopies {
-    /// Returns all directories that were set aside, including those that will not be returned to a user. Each label has
-    /// only the account, which is absent if an earlier Carrel version did not record it.
+    /// Returns all directories that were set aside, including those that will not be returned to a user.
+    ///
+    /// A label has the account, unless an earlier Carrel version did not record it. It has a lineage only if the
+    /// copy may contain work that never reached the home, unlike a snapshot or the source of a completed move.
     List<StoredCopy> formerCopies() throws IOException;
 
     /// Permanently deletes one of the [#formerCopies]. After a failure, another call continues the deletion.

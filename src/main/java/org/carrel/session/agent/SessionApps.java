@@ -51,7 +51,8 @@ final class SessionApps {
     /// Returns the current rights of the session's app, or else the last known rights. Never blocks.
     AppPermissions rightsOf(Session session) {
         RememberedApp last = remembered(session);
-        Optional<AppPermissions> current = find(session.app(), last.publishedApp()).map(AppPermissions::of);
+        Optional<AppPermissions> current =
+                find(session.app(), last.publishedApp()).map(AppPermissions::of);
         current.ifPresent(rights -> remembered.replace(session.id(), last, last.with(rights.audience())));
         return current.orElseGet(() -> AppPermissions.ofMissingApp(last.audience(), last.publishedApp()));
     }

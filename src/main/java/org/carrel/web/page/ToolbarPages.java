@@ -128,7 +128,9 @@ record ToolbarPages(
     /// If the app has left the catalog, only the session's node knows whether a participant still has access.
     private Optional<Session> findUsableSession(SessionId id, Principal principal) throws InterruptedException {
         Optional<Session> session = lookup.findUsableSession(id, principal);
-        if (session.isEmpty() || session.get().owner().equals(principal.user()) || lookup.appOf(session.get()).isPresent()) return session;
+        if (session.isEmpty()
+                || session.get().owner().equals(principal.user())
+                || lookup.appOf(session.get()).isPresent()) return session;
         var verdict = actions.admission().admit(new AccessRequest(id, principal, AccessRequest.Traffic.HTTP));
         if (verdict instanceof Admission.Verdict.Open open) open.lease().close();
         return verdict instanceof Admission.Verdict.Absent ? Optional.empty() : session;

@@ -1,8 +1,10 @@
 package org.carrel.feature.quotas;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,12 +13,15 @@ import java.util.stream.Stream;
 import org.carrel.auth.registry.UserService;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.quota.GroupRules;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.quotas.disk.DiskLimits;
 import org.carrel.feature.quotas.disk.DiskUseResources;
 import org.carrel.feature.quotas.disk.DiskUseService;
@@ -25,16 +30,21 @@ import org.carrel.feature.quotas.term.TermMembers;
 import org.carrel.feature.quotas.term.TermResources;
 import org.carrel.feature.quotas.term.TermService;
 import org.carrel.launch.storage.FormerCopies;
+import org.carrel.launch.storage.LabelHeader;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.RegisteredUsers;
 import org.carrel.support.Stores;
 import org.carrel.web.rest.Route;
 
 /// Builds the services of this feature on an in-memory store and a fake disk.
-public final class QuotasFixture implements FormerCopies {
+public final class QuotasFixture implements FormerCopies, TermService.HomeReader {
     public final List<StoredCopy> setAside = new CopyOnWriteArrayList<>();
     public final FileEraser eraser;
     public final TermService terms;
+    public final Set<AccountId> collectors = new HashSet<>();
+    public volatile HomeLocations locations = HomeLocations.EMPTY;
+    public volatile HomeLabel homeLabel = HomeLabel.NONE;
+    public volatile List<FileEntry> homeEntries = List.of();
     public boolean hasEngineApps;
     private final DiskUseService use;
 
@@ -57,10 +67,22 @@ public final class QuotasFixture implements FormerCopies {
                 registered.registry,
                 users.profiles(),
                 registered.users.fileAccounts(),
-                () -> HomeLocations.EMPTY,
-                _ -> false);
+                () -> locations,
+                _ -> false,
+                () -> collectors);
         terms = new TermService(
-                new TermService.Parts(members, users, eraser, (_, _) -> List.of(), agent, agent, () -> hasEngineApps));
+                new TermService.Parts(members, users, eraser, this, agent, agent, () -> hasEngineApps, time));
+    }
+
+    @Override
+    public List<FileEntry> topLevel(AccountId account) {
+        return homeEntries;
+    }
+
+    @Override
+    public List<String> pack(AccountId account, OutputStream to) throws IOException {
+        LabelHeader.write(homeLabel, to);
+        return List.of();
     }
 
     public List<Route> routes(Audit audit) {

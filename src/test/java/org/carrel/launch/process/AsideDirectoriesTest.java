@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AsideDirectoriesTest {
     private static final UserId ADA = new UserId("ada");
     private static final HomeLabel LABEL = HomeLabel.NONE.with(AccountId.derived(ADA, 0));
+    private static final HomeLabel WITH_LINEAGE = LABEL.with(Lineage.parse("home,a:1"));
 
     @TempDir
     Path homes;
@@ -56,6 +58,38 @@ class AsideDirectoriesTest {
         assertThat(aside.formerCopies()).isEmpty();
         assertThat(directory.labels().names()).noneMatch(name -> name.contains("aside"));
         assertThat(others).exists();
+    }
+
+    @Test
+    void the_home_of_a_removed_account_keeps_its_lineage() throws IOException {
+        directory.hold(homeWithLineage(), true);
+        assertThat(formerLabel()).isEqualTo(WITH_LINEAGE);
+    }
+
+    @Test
+    void a_held_home_is_part_of_no_other_copy_until_it_has_been_returned() throws IOException {
+        directory.hold(homeWithLineage(), false);
+        assertThat(formerLabel().divergesFrom(WITH_LINEAGE)).isTrue();
+        directory.relabel(directory.all().getFirst(), HomeLabel.NONE);
+        assertThat(formerLabel()).isEqualTo(LABEL);
+    }
+
+    @Test
+    void a_home_that_a_backup_has_replaced_is_part_of_no_other_copy() throws IOException {
+        directory.install(
+                ADA,
+                Files.createDirectory(homes.resolve(".arriving.ada")),
+                homeWithLineage().label());
+        assertThat(formerLabel().divergesFrom(WITH_LINEAGE)).isTrue();
+    }
+
+    private StoredCopy homeWithLineage() throws IOException {
+        directory.relabel(directory.find(ADA, StoredCopy.Kind.HOME), WITH_LINEAGE);
+        return directory.find(ADA, StoredCopy.Kind.HOME);
+    }
+
+    private HomeLabel formerLabel() throws IOException {
+        return aside.formerCopies().getFirst().label();
     }
 
     @Test

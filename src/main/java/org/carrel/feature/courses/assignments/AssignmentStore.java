@@ -6,7 +6,9 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -49,6 +51,15 @@ public final class AssignmentStore {
                 .sorted(Comparator.comparing((Assignment it) -> it.definition().created())
                         .reversed())
                 .toList();
+    }
+
+    /// Returns the accounts that have or are about to receive an archive. Deleting an assignment or its course leaves
+    /// the archives in place.
+    Set<AccountId> archiveHolders() {
+        return all().flatMap(assignment -> assignment.collectionsAt(time.instant()).stream()
+                        .filter(it -> it.hasArchive() || !assignment.deleted()))
+                .map(WorkCollection::recipient)
+                .collect(Collectors.toSet());
     }
 
     Optional<Assignment> find(String id) {

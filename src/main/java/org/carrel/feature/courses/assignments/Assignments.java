@@ -6,6 +6,7 @@ import java.util.concurrent.Executors;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.courses.api.CourseRosters;
 import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.CollectedWork;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
@@ -19,6 +20,7 @@ public final class Assignments {
     public static void start(NodeContext node, RunningNode running, AssignmentStore store, CourseRosters rosters) {
         Optional<AccountFiles> files = node.extensions.find(AccountFiles.class);
         if (files.isEmpty()) return;
+        node.extensions.provide(CollectedWork.class, store::archiveHolders);
         NodeName local = node.settings.node().name();
         ClusterServices cluster = running.cluster();
         Handouts handouts = new Handouts(store, rosters, files.get(), node.time);

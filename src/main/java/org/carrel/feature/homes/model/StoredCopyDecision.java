@@ -44,11 +44,18 @@ public record StoredCopyDecision(
 
     public Action action() {
         return switch (ownership) {
-            case GONE -> Action.HOLD_FOR_ACCOUNT;
+            // Without a lineage, a former home would look like a directory that holds no work.
+            case GONE -> isHomeWithoutLineage() ? Action.START_LINEAGE : Action.HOLD_FOR_ACCOUNT;
             case UNKNOWN -> Action.KEEP;
             case TO_BE_UPDATED -> Action.SET_ACCOUNT;
             case CURRENT -> copy.kind() == StoredCopy.Kind.HOME && copy.exists() ? actionForHome() : Action.KEEP;
         };
+    }
+
+    private boolean isHomeWithoutLineage() {
+        return wasHome
+                && copy.kind() == StoredCopy.Kind.HOME
+                && copy.label().lineage().isEmpty();
     }
 
     private Action actionForHome() {

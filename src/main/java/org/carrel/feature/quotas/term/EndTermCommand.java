@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         name = "end-term",
         description = {
             "Remove a group's users, and archive or delete their files.",
-            "Without --archive or --delete, the command only shows a preview. Administrators and users who are also in other groups are kept."
+            "Without --archive or --delete, the command only shows a preview. Administrators, users who are also in other groups and users who store collected assignments are kept."
         },
         footer = {
             "",
@@ -61,6 +61,11 @@ public final class EndTermCommand extends ApiCommand {
             split = ",",
             description = "Remove members even if they are also in these groups.")
     List<String> alsoIn = new ArrayList<>();
+
+    @Option(
+            names = "--with-collections",
+            description = "Remove members even if their homes store collected assignments.")
+    boolean withCollections;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
@@ -97,14 +102,15 @@ public final class EndTermCommand extends ApiCommand {
         if (delete && archive.isPresent())
             throw new CommandException(ExitCode.USAGE, "Use either --archive or --delete.");
         try {
-            var _ = new TermSelection(group, Set.copyOf(alsoIn));
+            var _ = new TermSelection(group, Set.copyOf(alsoIn), withCollections);
         } catch (IllegalArgumentException invalid) {
             throw new CommandException(ExitCode.USAGE, Formatting.clean(String.valueOf(invalid.getMessage())));
         }
     }
 
     private String path(String suffix) {
-        return TermResources.TERMS + "/" + group + suffix + "?also=" + String.join(",", alsoIn);
+        return TermResources.TERMS + "/" + group + suffix + "?also=" + String.join(",", alsoIn)
+                + (withCollections ? "&withCollections=true" : "");
     }
 
     private void show(TermPreview preview) {
@@ -121,7 +127,10 @@ public final class EndTermCommand extends ApiCommand {
                             .toList());
         for (String node : preview.unreachable())
             printlnError(node
-                    + " is not responding. It will delete its copies of the removed users' files when it returns.");
+                    + " is not responding. It will delete its copies of the removed users' files when it returns."
+                    + (delete
+                            ? ""
+                            : " With --archive, it keeps any copy that may have other work, and raises an alert."));
     }
 
     private String action(TermMember member, TermPreview preview) {

@@ -28,10 +28,13 @@ import org.slf4j.LoggerFactory;
 /// The request is a record in the replicated store, so a node that was down deletes its copies when it returns. The
 /// homes feature first sets a removed account's home, replica and snapshots aside. This class deletes only such
 /// directories, and therefore never touches a home that is in use or belongs to a system account.
+///
+/// After an archive, a directory that may contain other work is kept and reported.
 public final class FileEraser implements AlertSource, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FileEraser.class);
 
-    /// The key is the account ID, and the value is always true.
+    /// The accounts whose files are deleted without an archive. The key is the account ID, and the value is always
+    /// true.
     static final RecordType<Boolean> TYPE = RecordType.of(
                     "erased-accounts", Boolean.class, Boolean::logicalOr, UserRegistry.MAX_USERS)
             .readBy(NodeGroup.ALL_NODES);
@@ -39,8 +42,10 @@ public final class FileEraser implements AlertSource, AutoCloseable {
     /// Directories can be set aside long after the request, so the search is repeated with pauses that double.
     private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
     private static final Duration MAX_PAUSE = Duration.ofHours(1);
+    private static final Duration MAX_PAUSE_WITH_ALERTS = Duration.ofMinutes(1);
 
     private final ReplicatedMap<Boolean> erased;
+    private final ReplicatedMap<ArchivedHome> archived;
     private final UserRegistry users;
     private final FormerCopies disk;
     private final NodeName node;
@@ -51,6 +56,7 @@ public final class FileEraser implements AlertSource, AutoCloseable {
 
     public FileEraser(ReplicatedStore store, UserRegistry users, FormerCopies disk, NodeName node) throws IOException {
         this.erased = store.map(TYPE);
+        this.archived = store.map(ArchivedHome.TYPE);
         this.users = users;
         this.disk = disk;
         this.node = node;
@@ -58,16 +64,25 @@ public final class FileEraser implements AlertSource, AutoCloseable {
 
     /// Starts a thread as soon as the first request exists.
     public void start() {
-        erased.subscribe((_, _) -> {
-            requests.release();
-            if (!isStarted.getAndSet(true)) thread.start();
-        });
+        erased.subscribe((_, _) -> wake());
+        archived.subscribe((_, _) -> wake());
+    }
+
+    private void wake() {
+        requests.release();
+        if (!isStarted.getAndSet(true)) thread.start();
     }
 
     /// Asks all nodes to delete the files of a removed account. This also works on a full disk.
-    void request(AccountId removed) throws IOException {
+    void requestAll(AccountId removed) throws IOException {
         erased.enforce(removed.value(), _ -> true);
         erased.awaitReplication();
+    }
+
+    /// Asks all nodes to delete the copies that a removed account's archive includes.
+    void requestArchived(AccountId removed, ArchivedHome home) throws IOException {
+        archived.enforce(removed.value(), _ -> home);
+        archived.awaitReplication();
     }
 
     private void repeat() throws InterruptedException {
@@ -76,20 +91,28 @@ public final class FileEraser implements AlertSource, AutoCloseable {
             Thread.sleep(MIN_PAUSE);
             requests.drainPermits();
             eraseAll();
+            if (!alerts.isEmpty()) pauseMillis = Math.min(pauseMillis, MAX_PAUSE_WITH_ALERTS.toMillis());
             boolean isRequested = requests.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
             pauseMillis = isRequested ? MIN_PAUSE.toMillis() : Math.min(2 * pauseMillis, MAX_PAUSE.toMillis());
         }
     }
 
     void eraseAll() throws InterruptedException {
-        List<Alert> failures = new ArrayList<>();
+        List<Alert> problems = new ArrayList<>();
         try {
-            for (StoredCopy copy : disk.formerCopies())
-                if (isToBeErased(copy)) erase(copy).ifPresent(failures::add);
+            for (StoredCopy copy : disk.formerCopies()) process(copy).ifPresent(problems::add);
         } catch (IOException failed) {
-            failures.add(alert(failed));
+            problems.add(alert(failed));
         }
-        alerts = failures.stream().limit(MAX_ALERTS).toList();
+        alerts = problems.stream().limit(MAX_ALERTS).toList();
+    }
+
+    private Optional<Alert> process(StoredCopy copy) throws InterruptedException {
+        List<AccountId> owners = possibleOwners(copy);
+        List<String> keys =
+                owners.stream().flatMap(it -> requestKey(it).stream()).toList();
+        if (keys.isEmpty() || keys.size() < owners.size()) return Optional.empty();
+        return keys.stream().allMatch(key -> mayErase(key, copy)) ? erase(copy) : Optional.of(notArchived(copy));
     }
 
     private Optional<Alert> erase(StoredCopy copy) throws InterruptedException {
@@ -103,22 +126,39 @@ public final class FileEraser implements AlertSource, AutoCloseable {
     }
 
     /// A directory without a recorded account may belong to anyone who ever had the user name.
-    private boolean isToBeErased(StoredCopy copy) {
-        if (!(copy.user() instanceof UserId name)) return false;
-        List<AccountId> owners = copy.label()
+    private List<AccountId> possibleOwners(StoredCopy copy) {
+        if (!(copy.user() instanceof UserId name)) return List.of();
+        return copy.label()
                 .account()
                 .map(List::of)
                 .orElseGet(() -> users.historyOf(name).allIds().toList());
-        return !owners.isEmpty() && owners.stream().allMatch(this::isErased);
     }
 
-    /// Files that an administrator has handed over to another user in the meantime are kept.
-    private boolean isErased(AccountId account) {
-        return users.nameOf(account).isEmpty()
-                && users.historyOf(account.originalName())
-                        .find(account)
-                        .flatMap(user -> erased.get(user.id().value()))
-                        .orElse(false);
+    /// Returns the key of a removed account's request. Returns empty if an administrator has handed the files over to
+    /// another user in the meantime.
+    private Optional<String> requestKey(AccountId account) {
+        if (users.nameOf(account).isPresent()) return Optional.empty();
+        return users.historyOf(account.originalName())
+                .find(account)
+                .map(user -> user.id().value())
+                .filter(key ->
+                        erased.get(key).orElse(false) || archived.get(key).isPresent());
+    }
+
+    private boolean mayErase(String key, StoredCopy copy) {
+        return erased.get(key).orElse(false)
+                || archived.get(key)
+                        .filter(home -> home.includes(copy.label(), node))
+                        .isPresent();
+    }
+
+    private Alert notArchived(StoredCopy copy) {
+        return new Alert(
+                "files",
+                "kept files of the removed user " + copy.user() + " on " + node
+                        + ", because they may contain work that is not in the user's archive",
+                "Archive the directory `.aside." + copy.user() + "." + copy.time()
+                        + "`, which is next to the home directories on " + node + ", and then delete it");
     }
 
     private Alert alert(IOException failed) {

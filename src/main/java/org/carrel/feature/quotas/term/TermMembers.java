@@ -20,6 +20,7 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.UserProfile;
+import org.carrel.feature.files.api.CollectedWork;
 import org.carrel.feature.homes.api.HomeLocator;
 
 /// Lists the members of a group, including disabled members, and applies a `TermSelection` to them.
@@ -29,7 +30,8 @@ public record TermMembers(
         UserProfiles profiles,
         Supplier<Collection<Account>> usersFile,
         HomeLocator homes,
-        Predicate<UserId> hasSystemAccount) {
+        Predicate<UserId> hasSystemAccount,
+        CollectedWork collections) {
     List<TermMember> of(TermSelection selection) {
         Map<UserId, Set<String>> groups = new TreeMap<>();
         for (RegisteredUser user : registry.list()) {
@@ -46,6 +48,9 @@ public record TermMembers(
         groups.values().removeIf(it -> !it.contains(selection.group()));
 
         HomeLocations locations = homes.locations();
+        // After a hand-over, the name of a former account is that of the user who received its files.
+        Set<UserId> collectors = new HashSet<>();
+        for (AccountId holder : collections.holders()) registry.nameOf(holder).ifPresent(collectors::add);
         List<TermMember> members = new ArrayList<>();
         groups.forEach((user, own) -> {
             AccountId account = registry.idOf(user);
@@ -57,19 +62,21 @@ public record TermMembers(
                     profile.email(),
                     List.copyOf(own),
                     locations.of(user).map(NodeName::value).orElse(null),
-                    selection.reasonToKeep(own, inFile.contains(user)).orElse(null),
+                    selection
+                            .reasonToKeep(own, inFile.contains(user), collectors.contains(user))
+                            .orElse(null),
                     hasSystemAccount.test(user)));
         });
         return members;
     }
 
-    /// Returns the account's user name, after checking that the selection still includes the user.
-    UserId requireSelected(TermSelection selection, AccountId account) throws IOException {
+    /// Returns the member with this account, after checking that the selection still includes the user.
+    TermMember requireSelected(TermSelection selection, AccountId account) throws IOException {
         TermMember member = of(selection).stream()
                 .filter(it -> it.account().equals(account.value()))
                 .findFirst()
                 .orElseThrow(() -> new IOException(account.originalName() + " is no longer in " + selection.group()));
         if (member.keptBecause() != null) throw new IOException(member.user() + " " + member.keptBecause());
-        return new UserId(member.user());
+        return member;
     }
 }

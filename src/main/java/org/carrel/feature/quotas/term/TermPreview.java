@@ -6,7 +6,7 @@ import java.util.List;
 /// @param unreachable the nodes that will delete their copies only when they return
 public record TermPreview(List<TermMember> members, List<String> unreachable) {
     /// Returns whether the member may have files. An unreachable node may have created a home that this node does not
-    /// know about, and would delete that home when it returns.
+    /// know about.
     boolean mayHaveHome(TermMember member) {
         return member.node() != null || !unreachable.isEmpty();
     }

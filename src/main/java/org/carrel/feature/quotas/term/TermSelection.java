@@ -10,7 +10,8 @@ import org.carrel.domain.user.RegisteredUser;
 
 /// Decides which users are removed at the end of a group's term.
 /// @param alsoIn the other groups that do not protect a member from removal
-record TermSelection(String group, Set<String> alsoIn) {
+/// @param withCollections whether members are removed even if their homes store collected assignments
+record TermSelection(String group, Set<String> alsoIn, boolean withCollections) {
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}");
 
     TermSelection {
@@ -23,7 +24,7 @@ record TermSelection(String group, Set<String> alsoIn) {
     }
 
     /// Returns the reason why a user with these groups is kept, or empty if the user is removed.
-    Optional<String> reasonToKeep(Set<String> groups, boolean isInUsersFile) {
+    Optional<String> reasonToKeep(Set<String> groups, boolean isInUsersFile, boolean hasCollections) {
         if (groups.contains(Audience.ADMINISTRATORS)) return Optional.of("is an administrator");
         if (!groups.contains(group)) return Optional.of("is not in " + group);
         List<String> others = groups.stream()
@@ -31,6 +32,9 @@ record TermSelection(String group, Set<String> alsoIn) {
                 .sorted()
                 .toList();
         if (!others.isEmpty()) return Optional.of("is also in " + String.join(", ", others));
-        return isInUsersFile ? Optional.of("is defined in the users file") : Optional.empty();
+        if (isInUsersFile) return Optional.of("is defined in the users file");
+        return hasCollections && !withCollections
+                ? Optional.of("stores collected assignments; see --with-collections")
+                : Optional.empty();
     }
 }

@@ -3,11 +3,11 @@ package org.carrel.feature.quotas.term;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.carrel.auth.registry.UserService;
 import org.carrel.base.file.OutgoingTransfer;
@@ -20,20 +20,22 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.files.api.FileEntry;
 import org.carrel.session.Sessions;
 
 /// Archives and removes one group member at a time. Every step checks again that the member may be removed.
 public final class TermService implements AutoCloseable {
-    private static final int CHUNK_BYTES = 1 << 20;
-
     /// The timeout for stopping a user's sessions, and for each later read from the disk.
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final End TERM_ENDED = End.Stopped.withReason("an administrator", "the term has ended");
 
-    /// Writes a user's home directory as a tar archive.
-    @FunctionalInterface
-    public interface Packer {
+    /// Reads users' home directories.
+    public interface HomeReader {
+        /// Lists the entries that are directly in the home.
+        List<FileEntry> topLevel(AccountId account) throws IOException, InterruptedException;
+
+        /// Writes the home as a tar archive.
         /// @return a message for each file that could not be read
         List<String> pack(AccountId account, OutputStream to) throws IOException, InterruptedException;
     }
@@ -43,17 +45,16 @@ public final class TermService implements AutoCloseable {
             TermMembers members,
             UserService users,
             FileEraser eraser,
-            Packer packer,
+            HomeReader homes,
             Views views,
             Sessions sessions,
-            BooleanSupplier hasEngineApps) {}
-
-    private record Archive(AccountId account, OutgoingTransfer transfer, AtomicBoolean hasContent) {}
+            BooleanSupplier hasEngineApps,
+            InstantSource time) {}
 
     private final Parts parts;
 
     /// Only one archive is open at a time, so a command that was interrupted leaves at most one behind.
-    private volatile Optional<Archive> current = Optional.empty();
+    private volatile Optional<MemberArchive> current = Optional.empty();
 
     public TermService(Parts parts) {
         this.parts = parts;
@@ -78,13 +79,11 @@ public final class TermService implements AutoCloseable {
 
     /// Disables the user and stops the user's sessions, so that no work is saved after the archive has been made.
     UserId startArchive(TermSelection selection, AccountId account) throws IOException, InterruptedException {
-        UserId user = parts.members().requireSelected(selection, account);
+        TermMember member = parts.members().requireSelected(selection, account);
+        UserId user = new UserId(member.user());
         parts.users().disable(user);
-        OutgoingTransfer transfer = new OutgoingTransfer("term-archive", CHUNK_BYTES, TIMEOUT.multipliedBy(2), to -> {
-            stopSessions(user);
-            return parts.packer().pack(account, to);
-        });
-        replace(Optional.of(new Archive(account, transfer, new AtomicBoolean())));
+        replace(Optional.of(new MemberArchive(
+                member, parts.time().instant(), parts.homes(), TIMEOUT.multipliedBy(2), () -> stopSessions(user))));
         return user;
     }
 
@@ -108,35 +107,33 @@ public final class TermService implements AutoCloseable {
     }
 
     OutgoingTransfer.Chunk chunk(AccountId account, long number) throws IOException, InterruptedException {
-        Archive archive = archiveOf(account);
-        OutgoingTransfer.Chunk chunk = archive.transfer().chunk(number);
-        if (chunk.bytes().length > 0) archive.hasContent().set(true);
-        return chunk;
+        return archiveOf(account).chunk(number);
     }
 
-    private Archive archiveOf(AccountId account) throws IOException {
+    private MemberArchive archiveOf(AccountId account) throws IOException {
         return current.filter(archive -> archive.account().equals(account))
                 .orElseThrow(() -> new IOException("the archive was canceled by a restart or by another command"));
     }
 
     /// Removes the user, and has all nodes delete the user's files.
-    /// @param isArchived whether the caller relies on an archive. The user must then still be disabled
+    /// @param isArchived whether the caller relies on an archive. The user must then still be disabled, and only
+    ///     the copies that the archive includes are deleted
     UserId remove(TermSelection selection, AccountId account, boolean isArchived)
             throws IOException, InterruptedException {
-        UserId user = parts.members().requireSelected(selection, account);
+        TermMember member = parts.members().requireSelected(selection, account);
+        UserId user = new UserId(member.user());
         if (isArchived && parts.users().account(user).isPresent())
             throw new IOException(user + " was enabled again, so the archive may be out of date");
-        // An archive is also empty if this node has not mounted the shared homes. Other nodes would then delete the
-        // only copy.
-        boolean mayErase = !isArchived || archiveOf(account).hasContent().get();
+        Optional<ArchivedHome> archived = isArchived ? archiveOf(account).confirm(member) : Optional.empty();
         if (!(parts.users().remove(user) instanceof UserService.Outcome.Done))
             throw new IOException("could not remove " + user + "; run the command again");
-        if (mayErase) parts.eraser().request(account);
+        if (!isArchived) parts.eraser().requestAll(account);
+        else if (archived.isPresent()) parts.eraser().requestArchived(account, archived.get());
         return user;
     }
 
-    private synchronized void replace(Optional<Archive> next) {
-        current.ifPresent(previous -> previous.transfer().close());
+    private synchronized void replace(Optional<MemberArchive> next) {
+        current.ifPresent(MemberArchive::close);
         current = next;
     }
 

@@ -48,6 +48,7 @@ public final class AssignmentFixture implements CourseRosters {
 
     /// A gateway that works only when the test tells it to.
     final class TestGateway {
+        final AssignmentStore store;
         final ReplicatedStore replicated;
         final AssignmentResources resources;
 
@@ -55,7 +56,7 @@ public final class AssignmentFixture implements CourseRosters {
             replicated = Stores.on(disk, clock);
             CourseRosters rosters = AssignmentFixture.this;
             try {
-                AssignmentStore store = new AssignmentStore(replicated, clock);
+                store = new AssignmentStore(replicated, clock);
                 resources = new AssignmentResources(
                         store,
                         rosters,

@@ -91,6 +91,16 @@ class AssignmentsTest {
     }
 
     @Test
+    void the_holder_of_an_archive_is_known_also_after_the_assignment_was_deleted() throws Exception {
+        handOut();
+        assertThat(course.first.store.archiveHolders()).isEmpty();
+        advance(HOUR);
+        assertThat(api.sendWithCsrf(TestRequest.of("DELETE", path).as("lea")).status())
+                .isEqualTo(204);
+        assertThat(course.first.store.archiveHolders()).containsExactly(AssignmentFixture.account("lea"));
+    }
+
+    @Test
     void every_assignment_gets_a_new_folder_whatever_its_name() throws Exception {
         handOut();
         String earlier = folder;

@@ -3,6 +3,8 @@ package org.carrel.feature.quotas.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -12,12 +14,18 @@ import org.carrel.auth.Account;
 import org.carrel.auth.registry.UserService;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.files.api.FileEntry;
+import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.quotas.QuotasFixture;
 import org.carrel.support.FakeAgent;
+import org.carrel.support.MergeLaws;
 import org.carrel.support.RegisteredUsers;
 import org.carrel.support.TestRequest;
 import org.carrel.web.rest.RestApiFixture;
@@ -27,7 +35,9 @@ import org.junit.jupiter.api.Test;
 /// Tests which users and files are deleted at the end of a term.
 class TermServiceTest {
     private static final UserId ADA = new UserId("ada");
-    private static final TermSelection STATS = new TermSelection("stats", Set.of());
+    private static final TermSelection STATS = new TermSelection("stats", Set.of(), false);
+    private static final Lineage EARLIER = Lineage.parse("home,a:1");
+    private static final Lineage ARCHIVED = EARLIER.next("a");
 
     private final RegisteredUsers registered = new RegisteredUsers(
             () -> List.of(new Account(new UserId("filed"), Set.of("stats"), "x")), InstantSource.system());
@@ -43,7 +53,7 @@ class TermServiceTest {
         add("boss", "stats", "admin");
         add("cleo", "stats", "students");
         add("other", "students");
-        assertThat(terms.preview(new TermSelection("stats", Set.of("students", "admin")))
+        assertThat(terms.preview(new TermSelection("stats", Set.of("students", "admin"), false))
                         .members())
                 .map(it -> it.user() + " " + Objects.requireNonNullElse(it.keptBecause(), "is removed"))
                 .containsExactly(
@@ -149,6 +159,108 @@ class TermServiceTest {
         api.diskQuotas.hasEngineApps = true;
         assertThat(RestApiFixture.body(api.send(preview)).path("detail").asText())
                 .contains("Kubernetes or Slurm");
+    }
+
+    @Test
+    void a_former_home_on_another_node_is_kept_and_reported_until_it_is_handed_over() throws Exception {
+        AccountId ada = archiveOn("n2");
+        StoredCopy beforeFailover = setAside(fixture.homeLabel);
+        StoredCopy beforeEarlierFailover = setAside(fixture.homeLabel.with(EARLIER));
+        terms.remove(STATS, ada, true);
+        fixture.eraser.eraseAll();
+        assertThat(fixture.setAside).containsExactly(beforeFailover, beforeEarlierFailover);
+        assertThat(fixture.eraser.activeAlerts().toString()).contains(".aside.ada.20261001-080000-000", "n1");
+        users.handOver(ADA, add("ben").originalName());
+        fixture.eraser.eraseAll();
+        assertThat(fixture.eraser.activeAlerts()).isEmpty();
+    }
+
+    @Test
+    void only_the_archived_home_and_its_earlier_versions_are_deleted() throws Exception {
+        AccountId ada = archiveOn("n1");
+        Instant yesterday = Instant.now().minus(Duration.ofDays(1));
+        setAside(fixture.homeLabel.with(ARCHIVED.next("a")));
+        setAside(fixture.homeLabel.accountOnly());
+        setAsideReplica(EARLIER, yesterday);
+        setAsideReplica(ARCHIVED.next("a"), Instant.now());
+        StoredCopy newerThanRestoredHome = setAsideReplica(ARCHIVED.next("a"), yesterday);
+        StoredCopy diverged = setAsideReplica(EARLIER.next("b"), Instant.now());
+        StoredCopy otherHome = setAside(fixture.homeLabel.with(Lineage.parse("other")));
+        terms.remove(STATS, ada, true);
+        fixture.eraser.eraseAll();
+        assertThat(fixture.setAside).containsExactly(newerThanRestoredHome, diverged, otherHome);
+    }
+
+    @Test
+    void without_an_archive_every_copy_is_deleted() throws Exception {
+        AccountId ada = add("ada", "stats");
+        setAside(HomeLabel.NONE.with(ada).with(EARLIER));
+        terms.remove(STATS, ada, false);
+        fixture.eraser.eraseAll();
+        assertThat(fixture.setAside).isEmpty();
+    }
+
+    @Test
+    void a_user_whose_home_moved_or_got_files_back_after_the_archive_is_not_removed() throws Exception {
+        AccountId ada = archiveOn("n1");
+        locate("n2");
+        assertThatThrownBy(() -> terms.remove(STATS, ada, true)).hasMessageContaining("has changed");
+        locate("n1");
+        fixture.homeEntries =
+                List.of(new FileEntry(new HomePath("from n3"), FileEntry.Type.FOLDER, 0, Instant.EPOCH, false));
+        assertThatThrownBy(() -> terms.remove(STATS, ada, true)).hasMessageContaining("has changed");
+    }
+
+    @Test
+    void a_user_whose_archive_was_not_downloaded_is_not_removed() throws Exception {
+        AccountId ada = add("ada", "stats");
+        terms.startArchive(STATS, ada);
+        assertThatThrownBy(() -> terms.remove(STATS, ada, true)).hasMessageContaining("incomplete");
+    }
+
+    @Test
+    void a_user_who_stores_collected_assignments_is_removed_only_on_request() throws Exception {
+        AccountId ada = add("ada", "stats");
+        fixture.collectors.add(ada);
+        assertThatThrownBy(() -> terms.remove(STATS, ada, false)).hasMessageContaining("collected assignments");
+        assertThat(terms.remove(new TermSelection("stats", Set.of(), true), ada, false))
+                .isEqualTo(ADA);
+    }
+
+    @Test
+    void collected_assignments_also_protect_the_user_to_whom_they_were_handed_over() throws Exception {
+        fixture.collectors.add(add("ada"));
+        AccountId ben = add("ben", "stats");
+        users.remove(ADA);
+        users.handOver(ADA, ben.originalName());
+        assertThatThrownBy(() -> terms.remove(STATS, ben, false)).hasMessageContaining("collected assignments");
+    }
+
+    @Test
+    void all_nodes_agree_on_one_archive() {
+        MergeLaws.check(
+                new ArchivedHome(null, null, Instant.EPOCH),
+                ArchivedHome.TYPE.merge(),
+                (known, writer, _) ->
+                        new ArchivedHome(writer, "home", known.started().plusSeconds(1)));
+    }
+
+    private AccountId archiveOn(String node) throws Exception {
+        AccountId ada = add("ada", "stats");
+        fixture.homeLabel = HomeLabel.NONE.with(ada).with(ARCHIVED);
+        locate(node);
+        terms.startArchive(STATS, ada);
+        assertThat(terms.chunk(ada, 0).last()).isTrue();
+        return ada;
+    }
+
+    private void locate(String node) {
+        fixture.locations =
+                HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(new NodeName(node), 1, Optional.empty()));
+    }
+
+    private StoredCopy setAsideReplica(Lineage lineage, Instant at) {
+        return setAside(fixture.homeLabel.with(lineage).with(new HomeLabel.Transfer(new NodeName("n1"), at, at, "")));
     }
 
     private AccountId add(String name, String... groups) throws Exception {

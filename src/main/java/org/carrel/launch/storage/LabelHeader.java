@@ -1,4 +1,4 @@
-package org.carrel.launch.process;
+package org.carrel.launch.storage;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,8 +14,8 @@ import org.carrel.domain.home.HomeLabel;
 /// Header"), and `git archive` stores a commit ID in the same way.
 ///
 /// This class writes the header itself, because tar runs with the user's rights, and users must not control labels.
-final class LabelHeader {
-    static final int BLOCK = 512;
+public final class LabelHeader {
+    public static final int BLOCK = 512;
 
     private static final String NAME = "carrel-home-label";
     private static final String KEY = " comment=";
@@ -25,7 +25,7 @@ final class LabelHeader {
 
     private LabelHeader() {}
 
-    static void write(HomeLabel label, OutputStream to) throws IOException {
+    public static void write(HomeLabel label, OutputStream to) throws IOException {
         if (label.equals(HomeLabel.NONE)) return;
         byte[] record = paxRecord(label.withoutTransfer().text());
         to.write(header(record.length));
@@ -35,7 +35,7 @@ final class LabelHeader {
     /// If the archive starts with a label header, consumes the header and returns the label. Otherwise returns
     /// `HomeLabel.NONE`.
     /// @param from must be able to push back `BLOCK` bytes
-    static HomeLabel read(PushbackInputStream from) throws IOException {
+    public static HomeLabel read(PushbackInputStream from) throws IOException {
         byte[] header = from.readNBytes(BLOCK);
         String text = new String(header, StandardCharsets.ISO_8859_1);
         if (header.length < BLOCK || !text.startsWith(NAME + "\0") || header[TYPE_OFFSET] != 'g') {

@@ -1,0 +1,10 @@
+package org.carrel.feature.files.api;
+
+import java.util.Set;
+import org.carrel.domain.user.AccountId;
+
+/// Reports whose home directories store work that was collected from other users.
+@FunctionalInterface
+public interface CollectedWork {
+    Set<AccountId> holders();
+}
