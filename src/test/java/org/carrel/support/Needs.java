@@ -30,6 +30,7 @@ public @interface Needs {
         ROOT("root"),
         NAMESPACES("permission to create network namespaces"),
         FUSE("/dev/fuse and permission to create namespaces"),
+        LOOP_DEVICE("loop devices, mkfs.ext4 and permission to create namespaces"),
         CGROUPS("writable control groups with memory limits"),
         SYSTEMD("systemd and systemd-analyze (installed, not running)"),
         BOOT("root, systemd, D-Bus and user-mode-linux"),

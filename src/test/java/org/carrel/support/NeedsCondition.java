@@ -44,6 +44,8 @@ final class NeedsCondition implements ExecutionCondition {
             }
             case NAMESPACES -> mayUnshare();
             case FUSE -> isAvailable(Thing.NAMESPACES) && exists("/dev/fuse");
+            case LOOP_DEVICE ->
+                isAvailable(Thing.NAMESPACES) && exists("/dev/loop-control") && exists("/sbin/mkfs.ext4");
             case CGROUPS -> {
                 try {
                     yield ProcessLauncher.memoryLimitProblem().isEmpty();

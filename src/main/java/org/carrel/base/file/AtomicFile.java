@@ -34,9 +34,9 @@ public final class AtomicFile {
         replace(copy, content);
     }
 
-    /// Flushes the directory's entries to disk, so that they survive a power failure.
-    public static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
+    /// Flushes a file's content or a directory's entries to disk, so that they survive a power failure.
+    public static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
             channel.force(true);
         }
     }

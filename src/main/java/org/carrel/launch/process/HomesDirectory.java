@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.carrel.base.file.Durable;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
@@ -46,7 +47,7 @@ import org.carrel.launch.storage.StoredCopies;
 /// | `.aside.<user>.<time>` | A former home or replica, which only root can enter. If it has a label, it waits to be
 /// returned to its owner. |
 /// | `.arriving.<user>` | A home that is being unpacked. |
-/// | `.labels` | See `HomeLabels`. |
+/// | `.labels` | See `HomeLabels` and `HomesStorage`. |
 final class HomesDirectory implements StoredCopies {
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
@@ -258,12 +259,13 @@ final class HomesDirectory implements StoredCopies {
         });
     }
 
-    /// Makes `files` the user's home, and sets the previous home aside.
+    /// Makes `files` the user's home, and sets the previous home aside. The files must have been flushed.
     void install(Owner user, Path files, HomeLabel label) throws IOException {
         labels.locked(user, () -> {
             setAside(user, HomesDirectory::displaced);
             labels.write(user.value(), label.withoutTransfer());
-            return Files.move(files, homes.resolve(user.value()), StandardCopyOption.ATOMIC_MOVE);
+            Durable.rename(files, homes.resolve(user.value()));
+            return true;
         });
     }
 
@@ -387,7 +389,7 @@ final class HomesDirectory implements StoredCopies {
         for (int number = 1; number <= MAX_FOLDERS_WITH_ONE_NAME; number++) {
             String name = number == 1 ? folder : folder + " (" + number + ")";
             if (Files.exists(home.resolve(name), LinkOption.NOFOLLOW_LINKS)) continue;
-            Files.move(files, home.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            Durable.rename(files, home.resolve(name));
             return name;
         }
         throw new FileAlreadyExistsException(home.resolve(folder).toString());

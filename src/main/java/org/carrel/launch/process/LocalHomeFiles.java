@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.carrel.base.file.Durable;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
@@ -137,10 +138,14 @@ record LocalHomeFiles(
     }
 
     /// Checks that the user's current uid owns the home directory. After a change to the setting
-    /// `sessions.accounts`, the files may still belong to the user's previous uid.
+    /// `sessions.accounts`, or a copy from another machine, the files may belong to another uid.
     private static void requireOwnedBy(Path home, Owner user, FileOwner owner) throws IOException {
         int present = (int) Files.getAttribute(home, "unix:uid");
         if (present == owner.uid()) return;
+        if (Uids.isInCarrelRange(present) && Uids.isInCarrelRange(owner.uid()))
+            throw new IOException(home + " is owned by uid " + present + ", but " + user + " has uid " + owner.uid()
+                    + ". If these are the user's files, an administrator can run: chown -hR --from=" + present + " "
+                    + owner.uid() + ":" + owner.gid() + " " + home);
         if (Uids.isInCarrelRange(present) && !Uids.isInCarrelRange(owner.uid()))
             throw new IOException(home + " is owned by uid " + present + ", which Carrel assigned to " + user
                     + " earlier. The user now has a system account. To transfer the"
@@ -228,8 +233,10 @@ record LocalHomeFiles(
                 try (UserProgram tar = tar(
                         user, List.of("--extract", "--preserve-permissions", "--file=-", "--directory=" + arriving))) {
                     from.unread(first);
-                    tar.feedAndAwaitSuccess(from, "could not write all files of the user " + user);
+                    tar.feedAndAwaitSuccess(
+                            Durable.flushingWhileRead(from, homes), "could not write all files of the user " + user);
                 }
+            Durable.flushTrees(List.of(homes));
             directory.install(user, arriving, label);
         } catch (IOException | InterruptedException failed) {
             discard(arriving, owner);

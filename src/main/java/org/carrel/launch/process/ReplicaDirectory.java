@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.Durable;
 import org.carrel.domain.home.SnapshotRetention;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.user.Owner;
@@ -79,8 +79,7 @@ record ReplicaDirectory(Path root, Owner user, boolean separateUids, LocalHomeFi
 
     private void rotate(Instant now) throws IOException {
         retire(now);
-        Files.move(root.resolve("complete"), root.resolve(CURRENT), StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.sync(root);
+        Durable.rename(root.resolve("complete"), root.resolve(CURRENT));
     }
 
     /// Turns the replica into a snapshot.

@@ -4,10 +4,10 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.file.Durable;
 import org.carrel.base.file.FileModes;
 import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
@@ -131,7 +131,7 @@ public final class BackupCommand extends ApiCommand {
                     new AgeOutputStream(new BufferedOutputStream(Files.newOutputStream(unfinished), 256 << 10), lock)) {
                 missing = copy(client, archive);
             }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            Durable.rename(unfinished, file);
             return missing;
         } finally {
             Files.deleteIfExists(unfinished);

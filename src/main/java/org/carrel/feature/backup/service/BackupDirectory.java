@@ -3,12 +3,9 @@ package org.carrel.feature.backup.service;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -19,6 +16,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.Durable;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.json.Json;
 import org.carrel.feature.backup.age.AgeOutputStream;
@@ -78,10 +76,7 @@ record BackupDirectory(Path path) {
                 outcome = writer.write(archive);
             }
             // Older backups are deleted next, so this one must survive a power failure.
-            try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
-            Files.move(unfinished, file(started), StandardCopyOption.ATOMIC_MOVE);
+            Durable.rename(unfinished, file(started));
             AtomicFile.replace(outcomeFile(started), Json.bytes(outcome));
             return outcome;
         } finally {
