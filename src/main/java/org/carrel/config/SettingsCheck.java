@@ -91,6 +91,11 @@ public final class SettingsCheck {
         /// Returns the reason why this machine cannot replicate home directories, if any.
         Optional<String> replicationProblem();
 
+        /// Returns the reason why this node would refuse its homes directory, if any.
+        default Optional<String> storageProblem() {
+            return Optional.empty();
+        }
+
         /// Returns the reasons why some users cannot use the system accounts that they are mapped to.
         List<String> accountProblems(SystemAccountMapping accounts);
 
@@ -152,6 +157,7 @@ public final class SettingsCheck {
                     .filter(_ -> settings.node().engine().isEmpty())
                     .ifPresent(reason -> more.warning(
                             where, "memory limits for sessions cannot be enforced on this node: " + reason));
+            checks.storageProblem().ifPresent(reason -> more.warning(where, reason));
             for (String reason : checks.accountProblems(settings.sessions().accounts())) more.warning(where, reason);
             settings.sessions()
                     .pamService()

@@ -3,10 +3,15 @@ package org.carrel.launch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.domain.user.Owner;
 
 /// The capability of a launcher whose users' homes are directories on this machine.
 public interface UserHomes {
+    /// What an administrator can do about a `storageProblem`.
+    String STORAGE_ADVICE = "mount the file system, or copy the home directories there together with `.labels`."
+            + " If you have replaced the storage on purpose, run `carrel storage --accept` on this node";
+
     /// Returns the user's home directory, which is created with the user's first workload.
     Path home(Owner user);
 
@@ -17,4 +22,7 @@ public interface UserHomes {
 
     /// Returns the paths of users' files whose disk or file server is not responding.
     List<String> hungFiles() throws IOException;
+
+    /// Returns why the homes directory is refused, for example because its file system is not mounted.
+    Optional<String> storageProblem() throws IOException;
 }

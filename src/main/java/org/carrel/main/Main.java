@@ -15,6 +15,7 @@ import org.carrel.server.command.CheckCommand;
 import org.carrel.server.command.InitCommand;
 import org.carrel.server.command.JoinCommand;
 import org.carrel.server.command.ServiceCommand;
+import org.carrel.server.command.StorageCommand;
 import org.carrel.server.command.UpCommand;
 import org.carrel.server.command.UpgradeCommand;
 import org.carrel.tools.demo.DemoCommand;
@@ -54,6 +55,7 @@ public final class Main {
                 new Subcommand("init", CommandGroup.SERVER, 80, InitCommand::new),
                 new Subcommand("join", CommandGroup.SERVER, 100, () -> new JoinCommand(features)),
                 new Subcommand("accounts", CommandGroup.SERVER, 110, () -> new AccountsCommand(features)),
+                new Subcommand("storage", CommandGroup.SERVER, 115, () -> new StorageCommand(features)),
                 new Subcommand("import", CommandGroup.SERVER, 120, ImportCommand::new),
                 Subcommand.unlisted("simulate", () -> new SimulateCommand(features)),
                 Subcommand.unlisted("warm", () -> new WarmCommand(features, commands(Optional.empty())))));

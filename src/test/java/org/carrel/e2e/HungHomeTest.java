@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.carrel.support.HungDisk;
 import org.carrel.support.Needs;
+import org.carrel.support.SmallDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the behavior when the file server for a user's home directory stops responding.
 @Tag("slow")
@@ -72,6 +74,38 @@ class HungHomeTest {
             }
             carrel.start("ada", "stub", "after");
             assertThat(homes.resolve("ada")).isDirectory();
+        }
+    }
+
+    @Test
+    void unmounted_homes_are_reported_and_refused_until_the_administrator_accepts_the_directory(@TempDir Path root)
+            throws Exception {
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path homes = Files.createDirectory(root.resolve("homes"));
+        String settings = """
+                homes: {shared: %s}
+                apps:
+                  desk: %s
+                """.formatted(homes, StubApp.settings("files: true, "));
+        try (RunningCarrel carrel = RunningCarrel.up(settings, "--end-sessions")) {
+            try (SmallDisk _ = new SmallDisk(homes)) {
+                carrel.start("ada", "desk", "before");
+            }
+            assertThat(carrel.awaitState("ada", requestSession(carrel, "meanwhile"), "ended")
+                            .toString())
+                    .contains("is not mounted");
+            assertThat(alerts(carrel)).contains("is not mounted", "carrel storage --accept");
+            Path passphrase = Files.createTempFile(root, "passphrase", "");
+            Files.writeString(passphrase, "three quiet desks");
+            RunningCarrel.CommandResult backup =
+                    carrel.command("backup", root + "/lab.age", "--passphrase-file", passphrase.toString());
+            assertThat(backup.status()).as(backup.output()).isEqualTo(5);
+            assertThat(carrel.command("storage", "--accept").output()).contains("not confirmed");
+            assertThat(homes).isEmptyDirectory();
+
+            assertThat(carrel.command("storage", "--accept", "--yes").status()).isZero();
+            assertThat(alerts(carrel)).doesNotContain("is not mounted");
+            carrel.start("ada", "desk", "after");
         }
     }
 

@@ -103,6 +103,11 @@ public record Directories(
         return homes.resolve(".folders");
     }
 
+    /// Returns the state directory.
+    Path state() {
+        return sessions.resolveSibling("");
+    }
+
     Path socketDirectory(SessionId id) {
         return run.resolve(id.value());
     }

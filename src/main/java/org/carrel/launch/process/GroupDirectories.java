@@ -64,6 +64,7 @@ final class GroupDirectories {
     }
 
     private Path create(Path parent, GroupFolder folder) throws IOException {
+        if (folder.writable()) new HomesStorage(directories).verify();
         Starter.requireOnlyRootWrites(parent.resolveSibling(""));
         Files.createDirectories(parent, FileModes.PRIVATE_DIRECTORY);
         Starter.requireOnlyRootWrites(parent);

@@ -22,6 +22,7 @@ public final class HomeOwnershipTransfer {
 
     /// @param uids the file that records the uids that Carrel has assigned
     public HomeOwnershipTransfer(Directories directories, Path uids) throws IOException {
+        new HomesStorage(directories).verify();
         Uids kept = new Uids(uids);
         kept.read();
         this.homes = directories.homes();

@@ -47,6 +47,7 @@ final class LocalUserFiles implements UserFiles {
     private final Optional<Uids> uids;
     private final Optional<SessionAccounts> accounts;
     private final FileOwner self;
+    private final HomesStorage storage;
     private final HomesDirectory directory;
     private final LocalHomeFiles homes;
     private final RsyncReplicas replicas;
@@ -56,6 +57,11 @@ final class LocalUserFiles implements UserFiles {
     private final KeyedPermits<Owner> workers = new KeyedPermits<>(8, 64);
 
     private boolean isOpen;
+    private Optional<String> openIdentity = Optional.empty();
+    /// Whether the last check refused the storage.
+    private volatile boolean isRefused;
+
+    private volatile boolean hasFailedToRemember;
 
     /// @param uids the uid assignments, if each user has a separate uid
     /// @param self the owner of all files if users have no separate uids
@@ -64,6 +70,7 @@ final class LocalUserFiles implements UserFiles {
         this.uids = uids;
         this.accounts = uids.map(kept -> new SessionAccounts(directories.accounts(), kept, directories.homes()));
         this.self = self;
+        this.storage = new HomesStorage(directories);
         this.directory =
                 new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner, this::homePath, timeouts);
         this.homes = new LocalHomeFiles(
@@ -74,7 +81,7 @@ final class LocalUserFiles implements UserFiles {
     void openIfAvailable() {
         uids.ifPresent(Uids::readCopy);
         try {
-            timed(directories.homes(), START_TIMEOUT, this::open);
+            timed(directories.homes(), START_TIMEOUT, this::openAndRemember);
         } catch (IOException unavailable) {
             log.warn(
                     "could not access the home directories at startup"
@@ -83,21 +90,46 @@ final class LocalUserFiles implements UserFiles {
         }
     }
 
-    /// Initializes the homes directory, unless that has already succeeded. The file server may be unavailable when
-    /// Carrel starts, so later operations also call this method.
-    private synchronized boolean open() throws IOException {
-        if (isOpen) return true;
+    /// Checks the storage, and initializes it if necessary. Every operation starts with this method, because a file
+    /// system can be mounted or unmounted at any time.
+    private boolean open() throws IOException {
+        try {
+            Optional<String> identity = storage.verify();
+            isRefused = false;
+            initialize(identity);
+            return true;
+        } catch (HomesStorage.Unavailable refused) {
+            isRefused = true;
+            throw refused;
+        }
+    }
+
+    private boolean openAndRemember() throws IOException {
+        open();
+        try {
+            storage.remember();
+        } catch (IOException unwritable) {
+            // Existing homes stay usable on a full disk, and on a file server that does not let root write.
+            if (!hasFailedToRemember)
+                log.warn("could not record the identity of the homes directory cause=\"{}\"", unwritable.toString());
+            hasFailedToRemember = true;
+        }
+        return true;
+    }
+
+    private synchronized void initialize(Optional<String> identity) throws IOException {
+        if (isOpen && identity.equals(openIdentity)) return;
         // An existing directory with the homes of system accounts keeps its permissions.
         if (directories.accounts().isEmpty() || Files.notExists(directories.homes()))
             Directories.create(directories.homes(), uids.isPresent());
         if (uids.isPresent()) {
             Starter.requireOnlyRootWrites(directories.homes());
             Starter.requireOnlyRootWrites(uids.get().file().resolveSibling(""));
-            uids.get().read();
+            uids.get().open();
             directory.sealAll();
         }
         isOpen = true;
-        return true;
+        openIdentity = identity;
     }
 
     private <T> T timed(Path path, FileTimeouts.Work<T> work) throws IOException {
@@ -122,7 +154,10 @@ final class LocalUserFiles implements UserFiles {
 
     private Path home(HomeRequest request) throws IOException {
         open();
-        return homes.home(request);
+        Path home = homes.home(request);
+        // The first home gives the storage its identity. A session that needs no home does not wait for that.
+        if (request.keepsFiles()) openAndRemember();
+        return home;
     }
 
     /// Returns the home for a new process, after checking that the home and the working directory are responsive.
@@ -147,6 +182,7 @@ final class LocalUserFiles implements UserFiles {
     /// files only to a home that it creates itself.
     private boolean isLeftToPam(Owner user, Path home) throws IOException {
         if (uids.isEmpty() || directories.pamService().isEmpty()) return false;
+        open(); // PAM would create the home in a bare mount point.
         Account account = account(user);
         return !Uids.isInCarrelRange(account.uid()) && account.home().equals(home) && Files.notExists(home);
     }
@@ -154,7 +190,7 @@ final class LocalUserFiles implements UserFiles {
     /// Returns the home directory for a session. The session's temporary directory serves as the home in two cases:
     ///
     /// - The user is an anonymous visitor.
-    /// - The user's home does not respond, and the session can run without it.
+    /// - The user's home is not available, and the session can run without it.
     Path home(HomeRequest request, SessionDirectory sessionDirectory) throws LaunchException, InterruptedException {
         Owner user = request.user();
         if (user instanceof Visitor) return sessionDirectory.tmp();
@@ -162,11 +198,11 @@ final class LocalUserFiles implements UserFiles {
         if (request.keepsFiles()) return accessForLaunch(home, HOME_TIMEOUT, () -> home(request));
         try {
             return timeouts.run(home, OPTIONAL_HOME_TIMEOUT, () -> home(request));
-        } catch (FileTimeoutException hung) {
+        } catch (FileTimeoutException | HomesStorage.Unavailable unavailable) {
             log.warn(
                     "starting the session without its home directory directory={} reason={}",
                     sessionDirectory.directory(),
-                    hung.getMessage());
+                    unavailable.getMessage());
             return sessionDirectory.tmp();
         } catch (IOException e) {
             throw new LaunchException("could not create the home directory of " + user + ": " + e.getMessage(), e);
@@ -177,8 +213,8 @@ final class LocalUserFiles implements UserFiles {
             throws LaunchException, InterruptedException {
         try {
             return timeouts.run(path, timeout, work);
-        } catch (FileTimeoutException hung) {
-            throw new LaunchException(String.valueOf(hung.getMessage()), hung);
+        } catch (FileTimeoutException | HomesStorage.Unavailable unavailable) {
+            throw new LaunchException(String.valueOf(unavailable.getMessage()), unavailable);
         } catch (IOException e) {
             throw new LaunchException(path + " is not accessible: " + e.getMessage(), e);
         }
@@ -214,6 +250,17 @@ final class LocalUserFiles implements UserFiles {
                 .toList();
     }
 
+    @Override
+    public Optional<String> storageProblem() throws IOException {
+        if (!isRefused) return Optional.empty();
+        try {
+            timed(directories.homes(), START_TIMEOUT, this::open);
+            return Optional.empty();
+        } catch (HomesStorage.Unavailable refused) {
+            return Optional.of(refused.problem);
+        }
+    }
+
     boolean isIdle() {
         return timeouts.hungPaths(Duration.ZERO).isEmpty();
     }
@@ -238,7 +285,12 @@ final class LocalUserFiles implements UserFiles {
 
     private Account account(Owner user, SessionAccounts accounts) throws IOException {
         Optional<Account> known = accounts.cached(user);
-        return known.isPresent() ? known.get() : timed(accounts.uids().file(), () -> accounts.of(user));
+        try {
+            return known.isPresent() ? known.get() : timed(accounts.uids().file(), () -> accounts.of(user));
+        } catch (HomesStorage.Unavailable refused) {
+            isRefused = true;
+            throw refused;
+        }
     }
 
     /// Releases the uid of a visitor who has left, so that the uid can be reused.
@@ -270,6 +322,7 @@ final class LocalUserFiles implements UserFiles {
     public void unpack(Owner user, InputStream from) throws IOException, InterruptedException {
         requireResponsive(user);
         homes.unpack(user, from);
+        timed(directories.homes(), this::openAndRemember);
     }
 
     @Override
@@ -303,7 +356,7 @@ final class LocalUserFiles implements UserFiles {
         open();
         HomeRequest request = new HomeRequest(job.user(), Optional.of(job.account()), true);
         boolean mayCreate = job.access().changesHome() && !isLeftToPam(job.user(), homes.pathOf(job.user()));
-        Optional<Path> home = mayCreate ? Optional.of(homes.home(request)) : homes.existingHome(request);
+        Optional<Path> home = mayCreate ? Optional.of(home(request)) : homes.existingHome(request);
         return home.map(it -> Map.of(job.version(), it)).orElse(Map.of());
     }
 
@@ -362,7 +415,7 @@ final class LocalUserFiles implements UserFiles {
 
     @Override
     public List<StoredCopy> all() throws IOException {
-        timed(directories.homes(), () -> open() && Files.exists(directories.homes()));
+        timed(directories.homes(), this::openAndRemember);
         return directory.all();
     }
 
@@ -380,12 +433,13 @@ final class LocalUserFiles implements UserFiles {
 
     @Override
     public List<StoredCopy> formerCopies() throws IOException {
-        timed(directories.homes(), () -> open() && Files.exists(directories.homes()));
+        timed(directories.homes(), this::open);
         return new AsideDirectories(directory, uids.isPresent()).formerCopies();
     }
 
     @Override
     public void erase(StoredCopy former) throws IOException, InterruptedException {
+        timed(directories.homes(), this::open);
         new AsideDirectories(directory, uids.isPresent()).erase(former);
     }
 

@@ -190,6 +190,11 @@ public final class ProcessLauncher
         return processControl.userFiles().hungFiles();
     }
 
+    @Override
+    public Optional<String> storageProblem() throws IOException {
+        return processControl.userFiles().storageProblem();
+    }
+
     /// Lists the connections without the privileged starter, because any user can read this information.
     @Override
     public List<Connection> connections() throws IOException {

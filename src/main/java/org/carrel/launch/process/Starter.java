@@ -252,6 +252,7 @@ final class Starter implements AutoCloseable {
             case Request.DeleteAllButLog(var id) -> done(() -> processControl.deleteAllButLog(id));
             case Request.AwaitHome(var home) -> done(() -> userFiles.awaitHome(home));
             case Request.Slurm(var user, var command) -> new Response.Slurm(processControl.runSlurm(user, command));
+            case Request.StorageProblem() -> new Response.StorageProblem(userFiles.storageProblem());
             case Request.HungFiles() -> new Response.HungFiles(userFiles.hungFiles());
             case Request.PrepareSleep() -> done(this::prepareSleep);
             case Request.Sleep() -> done(() -> sleep(client));

@@ -107,6 +107,7 @@ final class StarterConnection implements AutoCloseable {
     /// Even an idle node makes these requests. While the starter sleeps, the client answers them itself.
     private static boolean isPeriodicCheck(Request request) {
         return request instanceof Request.HungFiles
+                || request instanceof Request.StorageProblem
                 || request instanceof Request.Copies
                 || request instanceof Request.RSessions;
     }

@@ -53,10 +53,8 @@ public final class StarterMain {
             Starter.requireOnlyRootWrites(directory);
         }
         Starter.requireOnlyRootWrites(socket.resolve("..").normalize());
-        Path own = directories.sessions().resolveSibling("uids-copy");
-        Optional<Path> copy = uids.startsWith(own.resolveSibling("")) ? Optional.empty() : Optional.of(own);
         LocalProcessControl processControl = LocalProcessControl.ofRoot(
-                directories, configuration.gateway(), new Uids(uids, copy), Cgroups.ofThisMachine());
+                directories, configuration.gateway(), Uids.forHomes(directories, uids), Cgroups.ofThisMachine());
         Path lock = directories.sessions().resolveSibling("starts.lock");
         List<RserverSocketRelay> relays = new ArrayList<>();
         Path code = lock.resolveSibling("starter-code")

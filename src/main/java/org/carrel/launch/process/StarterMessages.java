@@ -163,6 +163,9 @@ final class StarterMessages {
         /// The response is `HungFiles`.
         record HungFiles() implements Request {}
 
+        /// The response is `StorageProblem`.
+        record StorageProblem() implements Request {}
+
         /// Does the slow part of `Sleep` while other requests can still be sent. The response is `Done` or `Refused`.
         record PrepareSleep() implements Request {}
 
@@ -220,6 +223,8 @@ final class StarterMessages {
                 all = List.copyOf(all);
             }
         }
+
+        record StorageProblem(Optional<String> problem) implements Response {}
 
         record FoundCopies(List<StoredCopy> all) implements Response {
             public FoundCopies {

@@ -31,6 +31,14 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
+    public Optional<String> storageProblem() throws IOException {
+        // The starter goes to sleep only after it has listed the homes.
+        if (starter.state().isAsleep()) return Optional.empty();
+        return starter.ask(new Request.StorageProblem(), Response.StorageProblem.class)
+                .problem();
+    }
+
+    @Override
     public void pack(Owner user, OutputStream to) throws IOException {
         StarterConnection.requireDone(pack(new Request.Pack(user, false), to));
     }

@@ -93,6 +93,7 @@ final class StarterWire {
         ENGINE,
         AWAIT_HOME,
         HUNG_FILES,
+        STORAGE_PROBLEM,
         HOMES,
         SLURM,
         RUN_WORKER,
@@ -114,6 +115,7 @@ final class StarterWire {
         FOUND_CHILDREN,
         DIRECTORIES_CREATED,
         HUNG_FILES,
+        STORAGE_PROBLEM,
         FOUND_COPIES,
         CHANGED,
         FOLDER,
@@ -259,6 +261,7 @@ final class StarterWire {
                 }
                 case Request.PrepareSleep() -> writeEnum(out, RequestType.PREPARE_SLEEP);
                 case Request.Sleep() -> writeEnum(out, RequestType.SLEEP);
+                case Request.StorageProblem() -> writeEnum(out, RequestType.STORAGE_PROBLEM);
                 case Request.HungFiles() -> writeEnum(out, RequestType.HUNG_FILES);
             }
         });
@@ -314,6 +317,7 @@ final class StarterWire {
             case SLURM -> new Request.Slurm(new UserId(text(in)), SlurmWire.decode(in));
             case PREPARE_SLEEP -> new Request.PrepareSleep();
             case SLEEP -> new Request.Sleep();
+            case STORAGE_PROBLEM -> new Request.StorageProblem();
             case HUNG_FILES -> new Request.HungFiles();
         });
     }
@@ -347,6 +351,8 @@ final class StarterWire {
                     write(out, runAs.name());
                     write(out, runAs.home());
                 }
+                case Response.StorageProblem(var problem) ->
+                    write(writeEnum(out, ResponseType.STORAGE_PROBLEM), problem.orElse(""));
                 case Response.HungFiles(var all) ->
                     writeList(writeEnum(out, ResponseType.HUNG_FILES), all, StarterWire::write);
                 case Response.Packed(var unreadable) ->
@@ -384,6 +390,8 @@ final class StarterWire {
             case DIRECTORIES_CREATED ->
                 new Response.DirectoriesCreated(new ContainerHost.RunAs(
                         in.getInt(), in.getInt(), list(in, ByteBuffer::getInt), readBoolean(in), text(in), text(in)));
+            case STORAGE_PROBLEM ->
+                new Response.StorageProblem(Optional.of(text(in)).filter(it -> !it.isEmpty()));
             case HUNG_FILES -> new Response.HungFiles(list(in, StarterWire::text));
             case PACKED -> new Response.Packed(list(in, StarterWire::text));
             case FOUND_COPIES -> new Response.FoundCopies(list(in, StarterWire::copy));

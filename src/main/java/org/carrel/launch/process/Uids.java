@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Visitor;
 import org.slf4j.Logger;
@@ -36,33 +37,116 @@ final class Uids {
 
     static final int LAST = 79_999;
 
+    /// The name of the file, either in the state directory or next to shared homes.
+    static final String FILE = "uids";
+    /// The name of a node's copy of the shared file, in the state directory.
+    static final String COPY = "uids-copy";
+
     private static final Logger log = LoggerFactory.getLogger(Uids.class);
 
     private final Path file;
     private final Optional<Path> copy;
+    private final Homes homes;
     /// The cached assignments. The map is replaced and never modified.
     private volatile Map<Owner, Integer> uids = Map.of();
     private volatile FileTime readAt = FileTime.fromMillis(0);
     private final Set<Owner> releasing = new HashSet<>();
 
+    /// The homes that the uids give access to.
+    interface Homes {
+        /// Returns the users whose directories each uid owns. A uid normally has one user.
+        Map<Integer, Set<Owner>> usersByUid() throws IOException;
+
+        /// @throws IOException if the uid file is stored with the homes, and that storage is not available
+        default void verifyUidFile() throws IOException {}
+
+        default boolean mayHaveSystemAccount(Owner user) {
+            return false;
+        }
+    }
+
+    /// Creates assignments that take no existing homes into account.
     Uids(Path file) {
-        this(file, Optional.empty());
+        this(file, Optional.empty(), Map::of);
     }
 
     /// @param copy where to keep a local copy of `file`. The original may be on a file server that is unavailable
     ///     when Carrel starts.
-    Uids(Path file, Optional<Path> copy) {
+    Uids(Path file, Optional<Path> copy, Homes homes) {
         this.file = file;
         this.copy = copy;
+        this.homes = homes;
+    }
+
+    static Uids forHomes(Directories directories, Path file) {
+        Path state = directories.state();
+        Optional<Path> copy = file.equals(state.resolve(FILE)) ? Optional.empty() : Optional.of(state.resolve(COPY));
+        return new Uids(file, copy, new UidsOnDisk(directories, file));
     }
 
     Path file() {
         return file;
     }
 
+    /// Reads the file. If the homes have moved without the file, restores it from the assignments that this node knows.
+    synchronized void open() throws IOException {
+        read();
+        try {
+            if (Files.notExists(file) && !formerAssignments().isEmpty()) locked(() -> true);
+        } catch (IOException unwritable) {
+            // System accounts need no file, and the next assignment tries again.
+            log.warn("could not create the uid mapping file file={} reason={}", file, unwritable.toString());
+        }
+    }
+
+    /// Runs a change with the latest assignments, while other starters have to wait.
+    private <T> T locked(FileTimeouts.Work<T> change) throws IOException {
+        homes.verifyUidFile();
+        try (FileChannel channel = FileChannel.open(
+                        file.resolveSibling(file.getFileName() + ".lock"),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE);
+                FileLock _ = channel.lock()) {
+            if (Files.notExists(file)) carryOver();
+            else read();
+            return change.run();
+        }
+    }
+
+    /// Creates the file from the former assignments, except those that would open another user's home. A uid that
+    /// owns nothing here must not take the place of a system account either.
+    private void carryOver() throws IOException {
+        Map<Owner, Integer> next = new TreeMap<>(formerAssignments());
+        if (next.isEmpty()) return;
+        Map<Integer, Set<Owner>> onDisk = homes.usersByUid();
+        next.entrySet().removeIf(former -> {
+            Set<Owner> users = onDisk.get(former.getValue());
+            return users == null ? homes.mayHaveSystemAccount(former.getKey()) : !users.equals(Set.of(former.getKey()));
+        });
+        Optional<Path> retired = localFile().map(Uids::retiredFile).filter(Files::exists);
+        if (retired.isPresent() && Files.notExists(retiredFile(file)))
+            AtomicFile.replace(retiredFile(file), Files.readAllBytes(retired.get()), "rw-r--r--");
+        save(next);
+    }
+
+    private Map<Owner, Integer> formerAssignments() throws IOException {
+        return uids.isEmpty() ? localAssignments() : uids;
+    }
+
+    private Map<Owner, Integer> localAssignments() throws IOException {
+        Optional<Path> local = localFile().filter(Files::exists);
+        return local.isPresent() ? read(local.get()) : Map.of();
+    }
+
+    /// Returns the file that this node used before its homes were shared.
+    private Optional<Path> localFile() {
+        return copy.map(it -> it.resolveSibling(FILE));
+    }
+
     /// @throws IllegalArgumentException if a line is invalid
     synchronized void read() throws IOException {
         if (!Files.exists(file)) return;
+        homes.verifyUidFile();
         readAt = Files.getLastModifiedTime(file);
         uids = read(file);
         writeCopy();
@@ -138,15 +222,10 @@ final class Uids {
     synchronized int of(Owner user) throws IOException {
         Integer known = uids.get(user);
         if (known != null) return known;
-        try (FileChannel channel = FileChannel.open(
-                        file.resolveSibling(file.getFileName() + ".lock"),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
-                FileLock _ = channel.lock()) {
-            read(); // Another starter may have added assignments in the meantime.
-            known = uids.get(user);
-            return known != null ? known : assign(user);
-        }
+        return locked(() -> {
+            Integer assignedMeanwhile = uids.get(user);
+            return assignedMeanwhile != null ? assignedMeanwhile : assign(user);
+        });
     }
 
     interface Cleanup {
@@ -187,33 +266,47 @@ final class Uids {
     synchronized void retire(Owner user) throws IOException {
         Integer uid = uids.get(user);
         if (uid == null) return;
-        Files.writeString(retiredFile(), uid + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(retiredFile(file), uid + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         remove(user);
     }
 
-    private Path retiredFile() {
+    private static Path retiredFile(Path file) {
         return file.resolveSibling(file.getFileName() + ".retired");
     }
 
     private synchronized void remove(Owner user) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                        file.resolveSibling(file.getFileName() + ".lock"),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE);
-                FileLock _ = channel.lock()) {
-            read();
+        locked(() -> {
             Map<Owner, Integer> next = new TreeMap<>(uids);
-            if (next.remove(user) == null) return;
-            save(next);
-        }
+            if (next.remove(user) != null) save(next);
+            return true;
+        });
     }
 
     private int assign(Owner user) throws IOException {
-        int uid = findFreeUid(user instanceof Visitor);
+        int uid = chooseUid(user);
         Map<Owner, Integer> next = new TreeMap<>(uids);
         next.put(user, uid);
         save(next);
         return uid;
+    }
+
+    /// Returns the uid that already owns the user's files and nobody else's, or else a uid that owns no home.
+    private int chooseUid(Owner user) throws IOException {
+        Set<Integer> taken = new HashSet<>(uids.values());
+        taken.addAll(localUids());
+        if (Files.exists(retiredFile(file)))
+            Files.readAllLines(retiredFile(file)).forEach(uid -> taken.add(Integer.parseInt(uid)));
+        Map<Integer, Set<Owner>> onDisk = homes.usersByUid();
+        for (Map.Entry<Integer, Set<Owner>> owner : onDisk.entrySet()) {
+            int uid = owner.getKey();
+            if (owner.getValue().equals(Set.of(user))
+                    && !taken.contains(uid)
+                    && SystemAccounts.of(uid).isEmpty()) return uid;
+        }
+        taken.addAll(onDisk.keySet());
+        // These uids own the homes that were left in the state directory.
+        taken.addAll(localAssignments().values());
+        return findFreeUid(taken, user instanceof Visitor);
     }
 
     /// Finds an unused uid.
@@ -224,11 +317,7 @@ final class Uids {
     /// Visitors' uids also come from the upper half of the range. Another Carrel instance on this machine may
     /// assign the lower uids independently. Releasing one of those uids would kill that instance's processes.
     /// @param isVisitor whether the uid is for an anonymous visitor
-    private int findFreeUid(boolean isVisitor) throws IOException {
-        Set<Integer> taken = new HashSet<>(uids.values());
-        taken.addAll(localUids());
-        if (Files.exists(retiredFile()))
-            Files.readAllLines(retiredFile()).forEach(uid -> taken.add(Integer.parseInt(uid)));
+    private static int findFreeUid(Set<Integer> taken, boolean isVisitor) throws IOException {
         int all = LAST - FIRST + 1;
         int first = isVisitor ? all / 2 + ThreadLocalRandom.current().nextInt(all / 2) : 0;
         for (int i = 0; i < all; i++) {

@@ -2,6 +2,7 @@ package org.carrel.launch.process;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.storage.FileWorkers;
 import org.carrel.launch.storage.FormerCopies;
@@ -17,4 +18,7 @@ interface UserFiles extends FileWorkers, FormerCopies, HomeFiles, ReplicaFiles, 
 
     /// Returns the paths of users' files whose disk or file server is not responding.
     List<String> hungFiles() throws IOException;
+
+    /// Returns why the homes directory is refused, for example because its file system is not mounted.
+    Optional<String> storageProblem() throws IOException;
 }

@@ -2,6 +2,7 @@ package org.carrel.server.command;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,8 @@ import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.ContainerEngineProxy;
+import org.carrel.launch.UserHomes;
+import org.carrel.launch.process.HomesStorage;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.server.EngineProvider;
 import org.carrel.server.FeatureSet;
@@ -102,6 +105,7 @@ public final class CheckCommand implements Callable<Integer> {
         Optional<Path> running = settings.map(StateDirectory::localSocket).filter(Files::isWritable);
         FileAccessProbe reader = PrivilegedStartup.reader();
         Optional<String> unlimited = ProcessLauncher.memoryLimitProblem();
+        Optional<String> storageProblem = settings.isPresent() ? storageProblem(settings.get()) : Optional.empty();
         return SettingsCheck.run(configuration, new SettingsCheck.MachineChecks() {
             @Override
             public Optional<String> startProblem(App app) {
@@ -159,6 +163,11 @@ public final class CheckCommand implements Callable<Integer> {
             }
 
             @Override
+            public Optional<String> storageProblem() {
+                return storageProblem;
+            }
+
+            @Override
             public Optional<String> replicationProblem() {
                 return ProcessLauncher.replicationProblem();
             }
@@ -180,6 +189,18 @@ public final class CheckCommand implements Callable<Integer> {
                         .orElse(List.of());
             }
         });
+    }
+
+    private static Optional<String> storageProblem(Settings settings) throws InterruptedException {
+        try {
+            return new HomesStorage(PrivilegedStartup.directories(settings))
+                    .problem()
+                    .map(problem -> problem + "; " + UserHomes.STORAGE_ADVICE);
+        } catch (AccessDeniedException onlyForRoot) {
+            return Optional.empty();
+        } catch (IOException | IllegalArgumentException failed) {
+            return Optional.of("could not check the home directories: " + failed.getMessage());
+        }
     }
 
     private static List<String> tryEngine(

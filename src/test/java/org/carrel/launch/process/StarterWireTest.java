@@ -101,6 +101,7 @@ class StarterWireTest {
             new Request.AwaitHome(new HomeRequest(ADA, Optional.empty(), false)),
             new Request.Slurm(ADA, SlurmCommand.Query.QOS),
             new Request.HungFiles(),
+            new Request.StorageProblem(),
             new Request.PrepareSleep(),
             new Request.Sleep());
 
@@ -131,6 +132,7 @@ class StarterWireTest {
             new Response.FoundChildren(List.of(new Child(7, 0, 4244, Duration.ofMillis(12_345), new Usage(1, 2, 3)))),
             new Response.DirectoriesCreated(
                     new ContainerHost.RunAs(70_000, 70_001, List.of(5, 7), true, "lovelace", "/srv/homes/ada")),
+            new Response.StorageProblem(Optional.of("not mounted")),
             new Response.HungFiles(List.of("/srv/homes/ada")),
             new Response.Slurm(new SlurmRunner.Output(1, "text", "errors")),
             new Response.Refused("no such program: R"),

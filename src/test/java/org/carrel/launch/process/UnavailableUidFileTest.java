@@ -41,9 +41,7 @@ class UnavailableUidFileTest {
     }
 
     private static LocalProcessControl open(Directories directories) throws Exception {
-        Uids uids = new Uids(
-                directories.homes().resolve("uids"),
-                Optional.of(directories.sessions().resolveSibling("uids-copy")));
+        Uids uids = Uids.forHomes(directories, directories.homes().resolve("uids"));
         return LocalProcessControl.ofRoot(directories, FileOwner.self(), uids, Cgroups.none());
     }
 

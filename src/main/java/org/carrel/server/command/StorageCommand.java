@@ -1,0 +1,74 @@
+package org.carrel.server.command;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.carrel.cli.CommandEnvironment;
+import org.carrel.config.Configuration.Loaded;
+import org.carrel.launch.UserHomes;
+import org.carrel.launch.process.Directories;
+import org.carrel.launch.process.HomesStorage;
+import org.carrel.server.FeatureSet;
+import org.carrel.server.PrivilegedStartup;
+import org.carrel.server.host.Privileges;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Implements `carrel storage`, which checks the homes directory and accepts new storage.
+@Command(
+        name = "storage",
+        description = {
+            "Check that this node's home directories are on the storage that it used before. The exit status is 1 if"
+                    + " they are not, for example because a file system is not mounted.",
+            "If you have replaced the storage on purpose, use --accept on each node. Carrel can keep running."
+        },
+        footer = {"", "Example:", "  sudo carrel storage", "  sudo carrel storage --accept"})
+public final class StorageCommand implements Callable<Integer> {
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Settings file (default: carrel.yaml in the standard location).")
+    private Optional<Path> file = Optional.empty();
+
+    @Option(names = "--accept", description = "Use the directory as it is now, after asking for confirmation.")
+    private boolean accept;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    private final FeatureSet features;
+
+    public StorageCommand(FeatureSet features) {
+        this.features = features;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!(features.configuration(file).load() instanceof Loaded.Usable usable))
+            throw new IOException("the settings file has errors; run `carrel check` to list them");
+        Directories directories = PrivilegedStartup.directories(usable.settings());
+        requireOwnerOf(directories.sessions());
+        HomesStorage storage = new HomesStorage(directories);
+        Optional<String> problem = storage.problem();
+        if (problem.isPresent()) {
+            if (!accept) throw new IOException(problem.get() + "; " + UserHomes.STORAGE_ADVICE);
+            System.out.println("Warning: " + problem.get() + ".");
+            String question = "Users whose files are not in this directory will get empty homes. Use it anyway? [y/N] ";
+            if (!yes && !CommandEnvironment.ofThisProcess(List::of).confirm(question))
+                throw new IOException("nothing was changed because the new storage was not"
+                        + " confirmed; use --yes to skip the confirmation");
+            storage.accept();
+        }
+        System.out.println("This node uses the home directories in " + directories.homes() + ".");
+        return 0;
+    }
+
+    /// Another user could not read the identity, or would create files that Carrel cannot read.
+    private static void requireOwnerOf(Path directory) throws IOException {
+        if (Files.exists(directory) && (int) Files.getAttribute(directory, "unix:uid") != Privileges.uid())
+            throw new IOException("run this command as " + Files.getOwner(directory) + ", the user that starts Carrel");
+    }
+}
