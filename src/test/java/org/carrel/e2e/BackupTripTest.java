@@ -88,9 +88,15 @@ class BackupTripTest {
             JsonNode second = carrel.start("ada", "desk", "one");
             String log = "/api/v1/sessions/" + second.get("id").asText() + "/logs";
             RunningCarrel.await("the file is back", () -> readLog(carrel, log).contains("2 beginnings here"));
+            // The backup has no file for this type of record.
+            Path laterRecords = Files.createFile(carrel.state().resolve("n/store/erased-accounts.jsonl"));
             carrel.kill9();
             RunningCarrel.CommandResult beside = carrel.command(restore);
             assertThat(beside.output()).contains("were not restored, because they already exist on this machine");
+            assertThat(laterRecords).doesNotExist();
+            assertThat(laterRecords.getParent())
+                    .isDirectoryRecursivelyContaining("glob:**/store.before-restore-*/erased-accounts.jsonl");
+            assertThat(laterRecords.resolveSibling("homes.jsonl")).exists();
             carrel.startAgain();
             assertThat(carrel.start("ada", "desk", "one").get("id")).isEqualTo(second.get("id"));
             assertThat(usageOfBen(carrel)).isEqualTo(used).contains("ben");

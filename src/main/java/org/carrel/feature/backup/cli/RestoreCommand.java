@@ -123,6 +123,9 @@ public final class RestoreCommand implements Callable<Integer> {
                             .map(from -> "the directory from node " + from
                                     + ", which was not the user's active home directory.")
                             .orElse("the directory that was on this machine before the restore."));
+        for (Path directory : result.formerState())
+            System.out.println(
+                    "Set aside as " + directory + ": the records that were on this machine before the restore.");
         if (result.files().replaced() > 0)
             System.out.println(result.files().replaced()
                     + " existing files were replaced. The old versions were kept with the suffix " + result.suffix()

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.config.Settings;
+import org.carrel.launch.process.HomesStorage;
 import org.carrel.server.host.StateDirectory;
 
 /// Decides which files of this node are backed up. The backup includes every file that the settings refer to. It also
@@ -42,9 +43,11 @@ public final class BackupScope {
                     // A restored machine gets a new identity, and assigns uids as it unpacks the homes.
                     "node/{id,id.*,certificate.pem}",
                     "{uids,uids-copy}",
+                    HomesStorage.RECORD,
                     // With these, a restored copy would remove the newer pods or jobs of the original.
                     "agent/engines",
                     // These are not part of the cluster's state.
+                    "{store/store,settings/settings}" + FilesRestore.SUFFIX_START + "*",
                     "demo",
                     "node/demo-machines",
                     "lost+found",

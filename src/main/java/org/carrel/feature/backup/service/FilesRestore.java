@@ -7,14 +7,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.carrel.base.file.Durable;
 import org.carrel.base.file.FileModes;
 
 /// Restores the files of a `FilesPart` to their original paths. An existing file that differs is renamed, not
@@ -26,6 +29,9 @@ import org.carrel.base.file.FileModes;
 ///     root's writes
 public record FilesRestore(
         Predicate<Path> kept, String renameSuffix, boolean restoresOwners, IntPredicate trustedUids) {
+    /// The start of the suffix that `carrel restore` uses. The time follows.
+    static final String SUFFIX_START = ".before-restore-";
+
     /// The maximum number of symbolic links to follow in one path. Linux has the same limit; see
     /// path_resolution(7).
     private static final int MAX_LINKS = 40;
@@ -37,6 +43,7 @@ public record FilesRestore(
     public Result restore(InputStream from) throws IOException {
         Set<Path> refused = new TreeSet<>();
         TarArchiveInputStream tar = Tarballs.reader(from);
+        Set<Path> parents = new HashSet<>();
         int replaced = 0;
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             Path path = Path.of("/" + entry.getName()).normalize();
@@ -44,12 +51,31 @@ public record FilesRestore(
             Optional<Path> link = untrustedLink(entry.isDirectory() ? path : path.resolveSibling(""), 0);
             link.ifPresent(refused::add);
             if (link.isPresent()) continue;
-            if (path.getParent() != null) Files.createDirectories(path.getParent());
+            if (path.getParent() != null) parents.add(Files.createDirectories(path.getParent()));
             if (entry.isSymbolicLink()) restoreLink(entry, path);
             else if (entry.isDirectory()) restoreDirectory(entry, path);
             else if (restoreFile(entry, path, tar)) replaced++;
         }
+        Durable.flushTrees(parents);
         return new Result(replaced, List.copyOf(refused));
+    }
+
+    /// Moves the content of a directory into a new subdirectory, apart from the kept paths and the subdirectories of
+    /// earlier restores. The directory itself stays, because it may be a mount point or a link to another disk.
+    /// @return the subdirectory, or empty if there was nothing to move
+    Optional<Path> setAsideContent(Path directory) throws IOException {
+        if (!Files.isDirectory(directory) || untrustedLink(directory, 0).isPresent()) return Optional.empty();
+        List<Path> entries;
+        try (Stream<Path> all = Files.list(directory)) {
+            entries = all.filter(kept.negate())
+                    .filter(entry -> !entry.getFileName().toString().contains(SUFFIX_START))
+                    .toList();
+        }
+        if (entries.isEmpty()) return Optional.empty();
+        Path aside = Files.createDirectory(
+                directory.resolve(directory.getFileName() + renameSuffix), FileModes.PRIVATE_DIRECTORY);
+        for (Path entry : entries) Files.move(entry, aside.resolve(entry.getFileName()));
+        return Optional.of(aside);
     }
 
     /// Returns the first symbolic link in the directory's path that belongs to an untrusted user. If a link is

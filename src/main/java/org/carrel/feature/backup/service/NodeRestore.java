@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.base.file.Durable;
 import org.carrel.cluster.legacy.StoredUsers;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.config.Configuration;
@@ -31,6 +32,7 @@ import org.carrel.feature.backup.service.BackupArchive.CompletePart;
 import org.carrel.feature.backup.service.BackupArchive.NodeEntry;
 import org.carrel.feature.homes.api.StoredHomes;
 import org.carrel.feature.usage.api.StoredLedger;
+import org.carrel.launch.process.HomesStorage;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.FeatureSet;
@@ -50,6 +52,8 @@ import org.jspecify.annotations.Nullable;
 public final class NodeRestore implements AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+    /// A file that the backup lacks would stay in effect in these directories, such as a later order to erase a user.
+    private static final List<StateDirectory> REPLACED_WHOLE = List.of(StateDirectory.STORE, StateDirectory.SETTINGS);
 
     private final NodeEntry node;
     private final Instant backupTime;
@@ -59,8 +63,9 @@ public final class NodeRestore implements AutoCloseable {
     private final FeatureSet features;
     private final StoredHomes storedHomes;
     private final StoredLedger storedLedger;
-    private final String suffix = ".before-restore-" + TIME.format(Instant.now());
+    private final String suffix = FilesRestore.SUFFIX_START + TIME.format(Instant.now());
     private final HomeRestore.Survey survey = new HomeRestore.Survey();
+    private final List<Path> formerState = new ArrayList<>();
     private Optional<KeyPart> key = Optional.empty();
     private @Nullable Settings settings;
     private @Nullable PrivilegedStartup launchers;
@@ -69,11 +74,17 @@ public final class NodeRestore implements AutoCloseable {
     private boolean hasSessions;
     private FilesRestore.Result restoredFiles = new FilesRestore.Result(0, List.of());
 
+    /// @param formerState    the directories that now contain the previous store and shared settings
     /// @param suffix         what was appended to the names of existing files that differed from the backup
     /// @param homesDirectory where the homes are, including those that were set aside
     /// @param name           the node's name according to the restored settings on this machine
     public record Result(
-            HomeRestore.Result homes, FilesRestore.Result files, String suffix, Path homesDirectory, NodeName name) {}
+            HomeRestore.Result homes,
+            FilesRestore.Result files,
+            List<Path> formerState,
+            String suffix,
+            Path homesDirectory,
+            NodeName name) {}
 
     /// Provides the decrypted archive once for each reading pass. The implementation must close the archive after
     /// the restore.
@@ -122,6 +133,7 @@ public final class NodeRestore implements AutoCloseable {
         return new Result(
                 homes == null ? HomeRestore.Result.NOTHING : homes.result(),
                 restoredFiles,
+                List.copyOf(formerState),
                 suffix,
                 PrivilegedStartup.directories(restoredSettings()).homes(),
                 restoredSettings().node().name());
@@ -141,7 +153,7 @@ public final class NodeRestore implements AutoCloseable {
         });
     }
 
-    private void restoreFiles(NodeName of, String part, InputStream content) throws IOException {
+    private void restoreFiles(NodeName of, String part, InputStream content) throws IOException, InterruptedException {
         if (of.value().equals(node.name()) && part.equals(PartNames.FILES)) files(content);
     }
 
@@ -163,7 +175,7 @@ public final class NodeRestore implements AutoCloseable {
         else if (part.equals(PartNames.LEDGER)) restoreLedger(content);
     }
 
-    private void files(InputStream from) throws IOException {
+    private void files(InputStream from) throws IOException, InterruptedException {
         Path state = Path.of(node.state());
         hasSessions = hasEntries(StateDirectory.AGENT.in(state).resolve("journal"));
         List<Path> kept = new ArrayList<>();
@@ -175,7 +187,10 @@ public final class NodeRestore implements AutoCloseable {
         kept.removeIf(Files::notExists);
         Set<Integer> trusted = trustedUids(state);
         Predicate<Path> isKept = path -> kept.stream().anyMatch(path::startsWith);
-        restoredFiles = new FilesRestore(isKept, suffix, Privileges.isRoot(), trusted::contains).restore(from);
+        FilesRestore restore = new FilesRestore(isKept, suffix, Privileges.isRoot(), trusted::contains);
+        for (StateDirectory whole : REPLACED_WHOLE)
+            restore.setAsideContent(whole.in(state)).ifPresent(formerState::add);
+        restoredFiles = restore.restore(from);
         settings = load();
         Path ledger = StateDirectory.LEDGER.in(settings);
         if (!hasSessions) storedLedger.moveLedger(ledger, ledger.resolve("ledger" + suffix));
@@ -183,7 +198,9 @@ public final class NodeRestore implements AutoCloseable {
         if (key.isPresent() && Files.notExists(directory)) {
             Files.createDirectories(directory.resolveSibling(""));
             ClusterKey.writeDirectory(directory, key.get().files());
+            Durable.flushTrees(List.of(directory));
         }
+        new HomesStorage(PrivilegedStartup.directories(settings)).acceptIfMounted();
     }
 
     /// Returns the uids of root, the user who runs the restore, and the user that Carrel has run as on this
@@ -222,6 +239,7 @@ public final class NodeRestore implements AutoCloseable {
         try {
             Files.copy(from, copy, StandardCopyOption.REPLACE_EXISTING);
             storedLedger.mergeLedger(directory, staging);
+            Durable.flushTrees(List.of(directory));
         } finally {
             for (String part : List.of("-wal", "-shm", "")) Files.deleteIfExists(Path.of(copy + part));
             Files.deleteIfExists(staging);
