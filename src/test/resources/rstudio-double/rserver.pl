@@ -27,7 +27,7 @@ use constant { HEAD_MOST => 64 << 10, BODY_MOST => 256 << 20, LAUNCH_SECONDS => 
 
 my %known = map { $_ => 1 } qw(www-socket www-address www-port secure-cookie-key-file server-data-dir auth-none
     auth-timeout-minutes server-daemonize server-user www-frame-origin www-verify-user-agent
-    server-pid-file database-config-file rsession-path auth-validate-users
+    server-pid-file database-config-file rsession-path auth-validate-users rsession-which-r
     without-sockets);
 # as releases before 2024.12, which know no sockets, and begun by an ordinary user
 my $older = grep { $_ eq '--without-sockets=1' } @ARGV;
@@ -51,6 +51,17 @@ if ($> != 0 && defined(my $account = $option{'server-user'})) {
     defined $self && $uid == $> or die "rserver: only root can switch to the account '$account'\n";
 }
 my $key  = key($option{'secure-cookie-key-file'});
+
+# Errors go to a file or to syslog by default (core/LogOptions.cpp).
+sub fail {
+    print STDERR "rserver: $_[0]\n" if ($ENV{RS_LOGGER_TYPE} // '') eq 'stderr';
+    exit 1;
+}
+my $r = $option{'rsession-which-r'};
+fail("Path to R not found: $r") if defined $r && !-e $r;
+# 2026.05 to 2026.07 exit if the first key that they find is unreadable (server_core/SecureKeyFile.cpp).
+my ($rpc_key) = grep { -e } map { "$_/rstudio/session-rpc-key" } split /:/, $ENV{XDG_CONFIG_DIRS} // '';
+fail("could not read $rpc_key") if defined $rpc_key && !(-r $rpc_key && -s _);
 
 mkdir $data;
 chmod 0755, $data;
@@ -139,7 +150,9 @@ sub launch {
             POSIX::close($_) for 3 .. 64;
             chdir $home or POSIX::_exit(78);
             open STDIN, '<', '/dev/null';
-            %ENV = (PATH => '/usr/local/bin:/usr/bin:/bin', LANG => 'C.UTF-8', USER => $name, LOGNAME => $name,
+            %ENV = (PATH => $ENV{PATH}, LANG => $ENV{LANG} // 'C.UTF-8', USER => $name, LOGNAME => $name,
+                LD_LIBRARY_PATH => join(':', '/usr/lib/R/lib', $ENV{LD_LIBRARY_PATH} // ()),
+                RSTUDIO_DEFAULT_R_VERSION => $ENV{DOUBLE_R_VERSION} // '4.2.2',
                 HOME => $home, SHELL => $shell, RS_SESSION_TMP_DIR => "$data/rstudio-rsession");
             no warnings 'exec';
             exec { $option{'rsession-path'} // "$here/rsession" } 'rsession', "$here/rsession.pl", '-u', $name, '--session-use-secure-cookies', '0',
@@ -203,7 +216,7 @@ sub answer {
         return say_html($client, 401, 'Unauthorized') if $path =~ m{^/(?:graphics|export|content|file_show)(?:/|$)};
     }
     return say_html($client, 404, "not found\n")
-        if $path !~ m{^/(?:rpc|events|p|help|files|show|custom|session|graphics|upload|export|content|file_show)(?:/|$)};
+        if $path !~ m{^/(?:rpc|events|p|help|files|show|custom|session|graphics|upload|export|content|file_show|agreement)(?:/|$)};
     return port($client, $request, $cookies, $1, $2 // '/') if $path =~ m{^/p/([0-9a-f]{8,9})(/.*)?$};
     my $uid = uid($user);
     # whose proof it is counts for nothing where no R may be theirs

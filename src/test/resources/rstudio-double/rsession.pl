@@ -3,7 +3,10 @@
 #   t <- Sys.time() + N; while (Sys.time() < t) {}  computes for N seconds
 #   x <- sort(runif(N))                             computes for a while, and hears nobody meanwhile
 #   x <- "TEXT"   cat("<<", x, ">>", sep = "")      also a text itself, getwd() or Sys.getpid()
-# What was kept under a name survives a suspension.
+#   rm(x)   Sys.setenv(NAME = "TEXT")               cat() also knows Sys.getenv("NAME"), exists("x"), toString(.libPaths())
+#   shiny::runApp(…, port = N)                      executes and listens until the process ends
+# Objects, variables, library paths and the terminals' variables survive a suspension (RSessionState.cpp). ~/.Rprofile
+# may contain Sys.sleep(N) or q(). The hooks of Shiny and RStudio run in a real R, if one is installed.
 #
 # Kept from the contract: signals and exit codes (SessionMain.cpp), the files of an active session with the
 # directory's misspelt name (RActiveSessionStorage.hpp), events held for 50 s (SessionClientEventService.cpp) with one
@@ -36,6 +39,14 @@ $SIG{TERM} = sub { $force = 1 };
 $SIG{PIPE} = 'IGNORE';
 $SIG{CHLD} = 'IGNORE';
 
+my $terminal_variables = "$base/../../console07/1.env";
+my $library_paths = $ENV{R_LIBS_USER} // '';
+my $startup_file = delete $ENV{R_TESTS};
+my $app;
+chdir $home;
+my $profile = -f '.Rprofile' ? slurp('.Rprofile') : '';
+sleep $1 if $profile =~ /Sys\.sleep\((\d+)\)/;
+exit 1 if $profile =~ /\bq\(/;
 my ($directory, $kept, $resumed) = open_state();
 my $port_token = '';
 # of the IDE's page; `polled` since it began
@@ -44,7 +55,7 @@ my ($executing_until, $burning, $deaf, $told_memory) = (0, 0, 0, time);
 my (%reading, @polls, @later, %terminals);
 property(running => 1);
 property(activity_state => 'running');
-property(executing => 0);
+property(executing => 0) unless -f "$directory/properites/executing";
 property('last-used' => millis());
 
 unlink $path;
@@ -58,13 +69,8 @@ work();
 
 sub open_state {
     system 'mkdir', '-p', $base;
-    for my $old (sort { -M $a <=> -M $b } glob "$base/session-*") {
-        my $data = "$old/suspended-session-data/environment";
-        next unless -f $data;
-        my $kept = $json->decode(slurp($data));
-        system 'rm', '-rf', "$old/suspended-session-data";
-        return ($old, $kept, 1);
-    }
+    my ($old) = sort { -M $a <=> -M $b } glob "$base/session-*";
+    return restore($old) if $old;
     my $new = sprintf '%s/session-%08x', $base, int rand 0xffffffff;
     # the name is misspelt there
     mkdir $new;
@@ -75,7 +81,26 @@ sub open_state {
     chdir $project =~ s/^~/$home/r unless $project eq 'none';
     $directory = $new;
     property(project => $project);
-    return ($new, {}, 0);
+    return restore($new);
+}
+
+# The saved files stay until the next suspension replaces them.
+sub restore {
+    my ($session) = @_;
+    my $saved = "$session/suspended-session-data";
+    rename "$base/../../suspended-session", $saved unless -d $saved;
+    return ($session, {}, 0) unless -d $saved;
+    %ENV = (%ENV, read_variables("$saved/environment_vars"));
+    $library_paths = slurp("$saved/libpaths") if -f "$saved/libpaths";
+    return ($session, -f "$saved/environment" ? $json->decode(slurp("$saved/environment")) : {}, 1);
+}
+
+sub read_variables { return -f $_[0] ? slurp($_[0]) =~ /^(\w+)="(.*)"$/mg : () }
+sub write_variables { spurt($_[0], join '', map { "$_=\"$ENV{$_}\"\n" } sort keys %ENV) }
+
+sub run_in_r {
+    local $ENV{R_TESTS} = $startup_file // return;
+    system 'Rscript', '--default-packages=base', map { ('-e', $_) } @_;
 }
 
 sub slurp { open my $in, '<', $_[0] or die "rsession: $_[0]: $!\n"; local $/; return <$in> }
@@ -91,8 +116,13 @@ sub millis { return sprintf '%.6f', int(time * 1000) }
 sub suspend_now {
     my ($code) = @_;
     property(suspend_timestamp => POSIX::strftime('%Y-%m-%dT%H:%M:%S', gmtime));
-    mkdir "$directory/suspended-session-data";
-    spurt("$directory/suspended-session-data/environment", $json->encode($kept)) or die "rsession: $!\n";
+    my $saved = "$directory/suspended-session-data";
+    mkdir $saved;
+    spurt("$saved/rversion", $ENV{RSTUDIO_DEFAULT_R_VERSION});
+    write_variables("$saved/environment_vars");
+    spurt("$saved/libpaths", $library_paths);
+    # A failure to save is not reported (RSuspend.cpp).
+    spurt("$saved/environmentTmp", $json->encode($kept)) and rename "$saved/environmentTmp", "$saved/environment";
     property(activity_state => 'saved');
     property('last-used' => millis());
     property(running => 0);
@@ -119,11 +149,11 @@ sub work {
                 last if $executing_until;
             }
         }
-        suspend_now(EX_FORCE) if $force;
+        suspend_now(EX_FORCE) if $force && !$deaf;
         suspend_now(0) if $suspend && !$executing;
         if ($burning) { my $until = time + 0.02; 1 while time < $until }
         for my $ready ($select->can_read($burning ? 0 : 0.1)) {
-            if ($ready == $listener || $ready == $terminal) {
+            if ($ready == $listener || $ready == $terminal || $app && $ready == $app) {
                 my $client = $ready->accept or next;
                 if (keys %reading > CLIENTS_MOST) { close $client; next }
                 $reading{ fileno $client } = { socket => $client, text => '', web => $ready == $terminal };
@@ -283,15 +313,36 @@ sub typed {
         property(executing => 1);
         return;
     }
+    if ($text =~ /^shiny::runApp\(.*port = (\d+)/) {
+        my $port = $1;
+        $app = IO::Socket::INET->new(LocalAddr => "127.0.0.1:$port", Listen => 16, ReuseAddr => 1);
+        $select->add($app);
+        $executing_until = time + 86_400;
+        property(executing => 1);
+        return run_in_r("for (hook in getHook('shiny.onAppStart')) hook('http://127.0.0.1:$port')");
+    }
     if ($text =~ /^(\w+) <- "(.*)"$/) { $kept->{$1} = $2 }
-    elsif ($text =~ /^cat\("<<", (?:"(.*)"|(\w+)|(getwd|Sys\.getpid)\(\)), ">>", sep = ""\)$/) {
-        my $value = $1 // (!$3 ? $kept->{$2} : $3 eq 'getwd' ? POSIX::getcwd() : $$);
+    elsif ($text =~ /^Sys\.setenv\((\w+) = "(.*)"\)$/) { $ENV{$1} = $2 }
+    elsif ($text =~ /^rm\((\w+)\)$/) {
+        run_in_r("$1 <- 1", "for (hook in getHook('rstudio.sessionInit')) hook(!$resumed)", $text);
+        delete $kept->{$1};
+    }
+    elsif ($text =~ /^cat\("<<", (.*), ">>", sep = ""\)$/) {
+        my $value = evaluate("$1");
         defined $value
             ? event('console_output', { text => "<<$value>>", console => '' })
-            : event('console_error', { text => "Error: object '$2' not found\n", console => '' });
+            : event('console_error', { text => "Error: object '$1' not found\n", console => '' });
     }
     property(executing => 0);
     event('console_prompt', { prompt => '> ' });
+}
+
+sub evaluate {
+    local ($_) = @_;
+    return $1 if /^"(.*)"$/;
+    return $ENV{$1} // '' if /^Sys\.getenv\("(\w+)"\)$/;
+    return exists $kept->{$1} ? 'TRUE' : 'FALSE' if /^exists\("(\w+)"\)$/;
+    return { %$kept, 'getwd()' => POSIX::getcwd(), 'Sys.getpid()' => $$, 'toString(.libPaths())' => $library_paths }->{$_};
 }
 
 # @param $project its file, where one is to be opened by the next R
@@ -369,6 +420,13 @@ sub start_terminal {
     answer($socket, { result => { handle => $handle, channel_mode => 1, channel_id => obscured($terminal->sockport) } });
 }
 
+sub run_in_terminal {
+    local %ENV = (%ENV, read_variables($terminal_variables));
+    mkdir $terminal_variables =~ s{/[^/]*$}{}r;
+    write_variables($terminal_variables);
+    return scalar `$_[0]`;
+}
+
 sub obscured {
     my ($port) = @_;
     my ($factor, $mask) = (hex substr($port_token, 0, 4), hex substr $port_token, 4);
@@ -400,7 +458,7 @@ sub frames {
         substr $one->{text}, 0, 6 + $length, '';
         return gone($one->{socket}) if ($first & 15) == 8;
         # `a` begins what was typed and printed, `b` only asks whether somebody is there
-        my $said = $data =~ /^a(.*)/s ? 'a' . `$1` : $data;
+        my $said = $data =~ /^a(.*)/s ? 'a' . run_in_terminal("$1") : $data;
         syswrite $one->{socket}, pack('CC', $first, length $said) . $said;
     }
 }

@@ -55,7 +55,7 @@ final class WebSocketRelay extends ByteRelay {
         pings = 0;
         try {
             long data = up.advance(bytes, bytes.readerIndex(), bytes.writerIndex());
-            if (data > 0 && !held.open.rules().ignoresWebSocketInput()) lease.recordInput(data);
+            if (held.open.rules().isWebSocketInput(data)) lease.recordInput(data);
         } catch (FrameException broken) {
             bytes.release();
             refuse(broken);

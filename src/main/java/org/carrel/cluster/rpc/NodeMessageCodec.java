@@ -251,7 +251,8 @@ public final class NodeMessageCodec {
                         .orElse(null),
                 rules.rootPath().orElse(null),
                 rules.signOut().orElse(null),
-                rules.ignoresWebSocketInput() ? true : null);
+                rules.ignoresWebSocketInput() ? true : null,
+                rules.keepAliveBytes() > 0 ? rules.keepAliveBytes() : null);
     }
 
     static ProxyRules rules(Rules json) {
@@ -269,7 +270,8 @@ public final class NodeMessageCodec {
                         .map(polls -> new ProxyRules.Polls(Set.copyOf(polls.paths()), polls.header(), polls.value())),
                 Optional.ofNullable(json.rootPath()),
                 Optional.ofNullable(json.signOut()),
-                Boolean.TRUE.equals(json.ignoresWebSocketInput()));
+                Boolean.TRUE.equals(json.ignoresWebSocketInput()),
+                Optional.ofNullable(json.keepAliveBytes()).orElse(0));
     }
 
     /// @throws IllegalArgumentException if the body is not valid JSON for the given type

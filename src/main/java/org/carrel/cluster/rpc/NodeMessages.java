@@ -62,7 +62,8 @@ public final class NodeMessages {
             @Nullable PollJson polls,
             @Nullable String rootPath,
             @Nullable String signOut,
-            @Nullable Boolean ignoresWebSocketInput) {}
+            @Nullable Boolean ignoresWebSocketInput,
+            @Nullable Integer keepAliveBytes) {}
 
     record PollJson(List<String> paths, String header, String value) {}
 

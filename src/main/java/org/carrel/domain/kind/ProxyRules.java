@@ -17,6 +17,7 @@ import java.util.Set;
 ///     path is `/`
 /// @param signOut the workload's own sign-out path. A POST request to this path signs the user out of Carrel
 /// @param ignoresWebSocketInput whether no WebSocket message counts as user input. The toolbar then reports the input
+/// @param keepAliveBytes the size up to which WebSocket data is a keep-alive message, and not user input
 public record ProxyRules(
         Prefix prefix,
         Host host,
@@ -25,7 +26,8 @@ public record ProxyRules(
         Optional<Polls> polls,
         Optional<String> rootPath,
         Optional<String> signOut,
-        boolean ignoresWebSocketInput) {
+        boolean ignoresWebSocketInput,
+        int keepAliveBytes) {
     public enum Prefix {
         /// The proxy removes the path prefix `/s/<id>`, because the app expects to be served at `/`. Shiny
         /// would otherwise respond with 404.
@@ -78,7 +80,7 @@ public record ProxyRules(
             Optional<Polls> polls,
             Optional<String> rootPath,
             Optional<String> signOut) {
-        this(prefix, host, marked, withheld, polls, rootPath, signOut, false);
+        this(prefix, host, marked, withheld, polls, rootPath, signOut, false, 0);
     }
 
     public ProxyRules(Prefix prefix, Host host, Optional<InputMarker> marked) {
@@ -92,12 +94,30 @@ public record ProxyRules(
     /// Returns the rules for a workload that authenticates users itself or needs no authentication. All cookies are
     /// passed to and from the browser.
     public ProxyRules withoutSignOn() {
-        return new ProxyRules(prefix, host, marked, Set.of(), polls, rootPath, Optional.empty(), ignoresWebSocketInput);
+        return new ProxyRules(
+                prefix,
+                host,
+                marked,
+                Set.of(),
+                polls,
+                rootPath,
+                Optional.empty(),
+                ignoresWebSocketInput,
+                keepAliveBytes);
     }
 
     /// Returns the rules for a workload whose automatic WebSocket messages cannot be distinguished from user input.
     public ProxyRules withoutWebSocketInput() {
-        return new ProxyRules(prefix, host, marked, withheld, polls, rootPath, signOut, true);
+        return new ProxyRules(prefix, host, marked, withheld, polls, rootPath, signOut, true, keepAliveBytes);
+    }
+
+    public ProxyRules withKeepAliveBytes(int bytes) {
+        return new ProxyRules(prefix, host, marked, withheld, polls, rootPath, signOut, ignoresWebSocketInput, bytes);
+    }
+
+    /// Returns whether this much WebSocket data from a browser counts as user input.
+    public boolean isWebSocketInput(long bytes) {
+        return !ignoresWebSocketInput && bytes > keepAliveBytes;
     }
 
     /// Returns the first byte that marks a WebSocket message as user input, or empty if every message counts as

@@ -57,6 +57,7 @@ import org.carrel.session.SessionExtras;
 import org.carrel.session.SessionExtras.Pieces;
 import org.carrel.session.kind.EditorEnvironment;
 import org.carrel.session.kind.KindDriver;
+import org.carrel.session.kind.KindDriver.Backend;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Probe;
 import org.carrel.session.kind.KindDriver.Site;
@@ -365,7 +366,13 @@ final class SessionStartup {
                 return true;
             }
             ProbeResult attempt = probeOnce(workload, record, probeTimeout(deadline));
-            if (attempt instanceof ProbeResult.Success) {
+            // The user's own startup code may take any time, and only a running session lets the user change it.
+            boolean isSlow = attempt instanceof ProbeResult.BackendStarting
+                    && agentContext
+                            .now()
+                            .plus(record.startTimeout().dividedBy(3))
+                            .isAfter(deadline);
+            if (attempt instanceof ProbeResult.Success || isSlow) {
                 failpoint.at("answered");
                 agentContext.send(new NodeEvent.ProbeSucceeded(id));
                 return true;
@@ -410,6 +417,9 @@ final class SessionStartup {
 
     private sealed interface ProbeResult {
         record Success() implements ProbeResult {}
+
+        /// The app's server responds, but the process behind it is still starting.
+        record BackendStarting() implements ProbeResult {}
 
         record NotReady(String reason) implements ProbeResult {}
 
@@ -494,13 +504,23 @@ final class SessionStartup {
                 Optional<String> refusal = driver == null ? Optional.empty() : driver.refusal(record.served(), inject);
                 if (refusal.isPresent()) yield new ProbeResult.Refused(refusal.get());
                 yield status >= from && status <= to
-                        ? new ProbeResult.Success()
+                        ? startBackend(record, inject)
                         : new ProbeResult.NotReady("the app responded with HTTP status " + status);
             }
             case Probe.Greeting(var expectedPrefix, var bytes) ->
                 ReadinessProbe.readGreeting(workload.endpoint(), bytes).startsWith(expectedPrefix)
                         ? new ProbeResult.Success()
                         : new ProbeResult.NotReady("the app's first message did not start with " + expectedPrefix);
+        };
+    }
+
+    private ProbeResult startBackend(SessionRecord record, List<Header> inject) throws IOException {
+        KindDriver driver = agentContext.kinds().get(record.kind());
+        if (driver == null) return new ProbeResult.Success();
+        return switch (driver.startBackend(record.served(), inject, agentContext.stateFiles(record))) {
+            case Backend.Started _ -> new ProbeResult.Success();
+            case Backend.Starting _ -> new ProbeResult.BackendStarting();
+            case Backend.Failed(var reason) -> new ProbeResult.Refused(reason);
         };
     }
 

@@ -150,6 +150,12 @@ public interface KindDriver {
         return Optional.empty();
     }
 
+    /// Starts the process that the app's server would otherwise start at the user's first request. Called repeatedly
+    /// after the readiness probe has succeeded, so that the limit on concurrent starts covers that process.
+    default Backend startBackend(RunningSession served, List<Header> inject, StateFiles files) throws IOException {
+        return new Backend.Started();
+    }
+
     /// Runs a test that can find problems that `startProblem` does not. The test may take several seconds.
     default Optional<String> trial(App app) {
         return Optional.empty();
@@ -264,6 +270,15 @@ public interface KindDriver {
                         "the expected response of a readiness probe must be at most " + MAX_BYTES + " bytes long");
             }
         }
+    }
+
+    /// The state of the process that works behind an app's server, such as RStudio's R.
+    sealed interface Backend {
+        record Started() implements Backend {}
+
+        record Starting() implements Backend {}
+
+        record Failed(String reason) implements Backend {}
     }
 
     sealed interface StopStep {

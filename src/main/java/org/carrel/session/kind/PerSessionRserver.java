@@ -15,91 +15,60 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.launch.RSessionProperties;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.session.kind.KindDriver.Plan;
 import org.carrel.session.kind.KindDriver.Probe;
 import org.carrel.session.kind.KindDriver.Site;
 
 /// Runs a separate RStudio Server (`rserver`) for one session.
 ///
-/// `rserver` gives R the home directory and environment of its account (`core/system/PosixSystem.cpp`). Without root,
-/// all sessions use Carrel's account, so they would share their state. To prevent this, a wrapper script
-/// (`rsession-path`) restores the user's home directory and gives R a separate state directory.
+/// The scripts in `resources/session/kind/rstudio` do the work, because it must happen as the user and where the app
+/// runs. `start.sh` runs the server, `rsession.sh` starts each R with the session's variables, `resume.sh` prepares the
+/// saved state, and `report.sh` reports R's activity in [StateFiles].
 ///
-/// The state directory is named after the session. A suspended session can therefore find its state again, and
-/// concurrent sessions do not conflict.
+/// The state directory is named after the app and the session. A suspended session can therefore find its state again,
+/// and concurrent sessions do not conflict.
 ///
 /// With root, in an image or on an engine, the server runs as the session's user. `find-rserver.sh` then finds the
-/// program and the account, and reports the account and R's state in [StateFiles]. `rserver` only looks the account up
+/// program and the account, and reports the account in [StateFiles]. `rserver` only looks the account up
 /// by name and by uid (`server/ServerOptions.cpp`), so an entry in the session's own `/etc/passwd` is enough.
 final class PerSessionRserver {
     private static final String FIND_RSERVER = "find-rserver.sh";
-    private static final Map<String, String> FIND_RSERVER_FILES =
-            BundledFiles.read("/session/kind/rstudio/", List.of(FIND_RSERVER));
+    private static final String START = "start.sh";
+    private static final Map<String, String> SCRIPTS = BundledFiles.read(
+            "/session/kind/rstudio/", List.of(FIND_RSERVER, START, "rsession.sh", "resume.sh", "report.sh", "hooks.R"));
+    private static final String EXITS_FILE = "exits";
     private static final String ACCOUNT_FILE = "account";
     private static final Pattern ACCOUNT = Pattern.compile("\\P{Cntrl}{1,256}");
     private static final int MAX_HELP_BYTES = 64 << 10;
     private static final Map<List<String>, Boolean> SOCKET_SUPPORT = new ConcurrentHashMap<>();
-
-    /// The shell script that runs `rserver`. After `rserver` exits, the script waits until R has saved its state
-    /// and exited.
-    private static final String START_SCRIPT = """
-            account=$1 state=$2 link=$3 rserver=$4
-            shift 4
-            export USER="$account" LOGNAME="$account" RSTUDIO_DATA_HOME="$HOME/.local/share/$state"
-            CARREL_RSESSION=$(dirname "$(readlink -f "$(command -v "$rserver")")")/rsession
-            export CARREL_RSESSION
-            [ -d "$link" ] || { mkdir -m 700 "$link" || exit 1; trap 'rm -rf "$link"' EXIT; }
-            mkdir -p "$RSTUDIO_DATA_HOME/sessions/active" "$link/d" && ln -sfn "$RSTUDIO_DATA_HOME/sessions/active" "$link/state"
-            export -p >"$TMPDIR/environment"
-            cat >"$TMPDIR/rsession" <<'END'
-            #!/bin/sh
-            here=${0%/*}
-            . "$here/environment"
-            echo $$ >"$here/r.pid"
-            exec "$CARREL_RSESSION" "$@"
-            END
-            chmod 700 "$TMPDIR/rsession"
-            trap : INT TERM HUP QUIT USR1 USR2
-            "$rserver" "$@" --rsession-path="$TMPDIR/rsession"
-            status=$?
-            while r=$(cat "$TMPDIR/r.pid" 2>/dev/null) && kill -0 "$r" 2>/dev/null; do sleep 0.1; done
-            exit $status
-            """;
 
     private PerSessionRserver() {}
 
     /// @param rserver the program and its initial arguments
     static Plan plan(App app, Site site, List<String> rserver, Probe probe, boolean usesCarrelsAccount) {
         String own = site.baseDirectory();
-        String link =
-                LocalStateFiles.directoryOf(site.endpoint(), site.secret()).toString();
+        String run = LocalStateFiles.directoryOf(site.endpoint(), site.secret()).toString();
         String state = site.name().equals(SessionKey.DEFAULT_NAME) ? "rstudio" : "rstudio-" + site.name();
-        Map<String, String> files = new HashMap<>(Map.of(
-                "start",
-                START_SCRIPT,
-                "database.conf",
-                "provider=sqlite\ndirectory=" + own + "/tmp/database\n",
-                "secure-cookie-key",
-                site.secret().value()));
+        String appState = "rstudio-apps/" + app.id() + "/" + state;
+        Map<String, String> files = new HashMap<>(SCRIPTS);
+        files.put(WorkspaceScript.NAME, WorkspaceScript.TEXT);
+        files.put("database.conf", "provider=sqlite\ndirectory=" + own + "/tmp/database\n");
+        files.put("secure-cookie-key", site.secret().value());
         List<String> argv = new ArrayList<>();
         if (usesCarrelsAccount) {
-            argv.addAll(List.of("/bin/sh", own + "/start", account(), state, link));
+            argv.addAll(List.of("/bin/sh", own + "/" + START, account(), run, "", appState, state));
             argv.addAll(rserver);
             argv.add("--server-user=" + account());
         } else {
-            // The socket's directory gets a copy of R's state, so the link to the original needs another place.
-            link += "/r";
-            // Apps with different versions of R share the home, and must not resume each other's sessions.
-            String appState = "rstudio-apps/" + app.id() + "/" + state;
-            files.putAll(FIND_RSERVER_FILES);
-            argv.addAll(List.of("/bin/sh", own + "/" + FIND_RSERVER, KindDriver.socketOf(site), appState, link));
+            argv.addAll(List.of("/bin/sh", own + "/" + FIND_RSERVER, KindDriver.socketOf(site), appState));
             argv.addAll(rserver);
         }
         argv.addAll(List.of(
                 "--server-daemonize=0",
                 "--www-frame-origin=same",
                 "--www-verify-user-agent=0",
-                "--server-data-dir=" + link + "/d",
+                "--server-data-dir=" + run + "/r/d",
                 "--server-pid-file=" + own + "/tmp/rserver.pid",
                 "--database-config-file=" + own + "/database.conf",
                 "--secure-cookie-key-file=" + own + "/secure-cookie-key"));
@@ -156,6 +125,12 @@ final class PerSessionRserver {
     /// counts as executing.
     static boolean isWorking(StateFiles files) throws IOException {
         return properties(files).anyMatch(RSessionProperties::isExecuting);
+    }
+
+    /// Returns whether R has exited more than once. A single exit may be a restart that a project has asked for.
+    static boolean keepsExiting(StateFiles files) throws IOException {
+        return !List.of("", "1")
+                .contains(files.read(EXITS_FILE).getOrDefault(EXITS_FILE, "").strip());
     }
 
     static boolean isSaving(StateFiles files) throws IOException {

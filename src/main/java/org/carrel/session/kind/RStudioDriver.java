@@ -1,6 +1,7 @@
 package org.carrel.session.kind;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,20 +58,27 @@ public final class RStudioDriver implements KindDriver {
             List.of("user-id", "user-list-id", "persist-auth", "rs-csrf-token", "csrf-token");
 
     private static final ProxyRules RULES = new ProxyRules(
-            Prefix.STRIP,
-            Host.PUBLIC,
-            Optional.empty(),
-            withheld(),
-            Optional.of(new Polls(
-                    Set.of("/events/get_events", "/distributed_events", "/rpc/set_currently_editing"),
-                    "X-RStudio-Refresh-Auth-Creds",
-                    "0")),
-            Optional.of("X-RStudio-Root-Path"),
-            Optional.of("/auth-sign-out"));
+                    Prefix.STRIP,
+                    Host.PUBLIC,
+                    Optional.empty(),
+                    withheld(),
+                    Optional.of(new Polls(
+                            Set.of("/events/get_events", "/distributed_events", "/rpc/set_currently_editing"),
+                            "X-RStudio-Refresh-Auth-Creds",
+                            "0")),
+                    Optional.of("X-RStudio-Root-Path"),
+                    Optional.of("/auth-sign-out"))
+            // An open terminal sends the message "b" every ten seconds (SessionConsoleProcessSocketPacket.cpp).
+            .withKeepAliveBytes(1);
 
     /// Requests the start page, which returns 200 if `rserver` accepts the credential and otherwise redirects to
     /// the sign-in page.
     private static final Probe FIRST_PAGE = new Probe.Get("/", 200, 200);
+
+    /// `rserver` starts R for this path, and R responds with 404 at its first prompt. Unlike an RPC, the request
+    /// neither waits for the workspace to be restored nor takes the session from a page (`SessionHttpMethods.cpp`).
+    private static final String START_R_PATH = "/agreement";
+    private static final Duration START_R_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration COOKIE_LIFE = Duration.ofMinutes(60);
     private static final Duration COOKIE_RENEWAL_INTERVAL = Duration.ofMinutes(30);
@@ -254,6 +262,20 @@ public final class RStudioDriver implements KindDriver {
                 ? Optional.empty()
                 : RStudioSignInCheck.refusal(
                         served.endpoint(), inject, served.signOn().get().account());
+    }
+
+    @Override
+    public Backend startBackend(RunningSession served, List<Header> inject, StateFiles files) throws IOException {
+        if (!isAttached(served) && PerSessionRserver.keepsExiting(files))
+            return new Backend.Failed("R exited while it was starting; check the session's log and your .Rprofile");
+        try {
+            List<String> headers = RStudioSignInCheck.headers(inject);
+            int status = SocketHttp.send(served.endpoint(), "GET", START_R_PATH, headers, "", START_R_TIMEOUT)
+                    .status();
+            return status < 500 ? new Backend.Started() : new Backend.Starting();
+        } catch (SocketTimeoutException _) {
+            return new Backend.Starting();
+        }
     }
 
     private Optional<String> launchProblem(App app) {

@@ -86,7 +86,7 @@ final class RStudioSignInCheck {
         return reply;
     }
 
-    private static List<String> headers(List<Header> inject) {
+    static List<String> headers(List<Header> inject) {
         List<String> headers = new ArrayList<>(List.of("User-Agent: " + KindDriver.USER_AGENT));
         for (Header header : inject) headers.add(header.name() + ": " + header.value());
         return headers;

@@ -104,7 +104,7 @@ class PerSessionRserverTest {
                         + "\r\n\r\n" + body);
     }
 
-    private static RStudioPage page(Agent agent, SessionId id) throws Exception {
+    static RStudioPage page(Agent agent, SessionId id) throws Exception {
         RStudioPage page =
                 new RStudioPage((method, path, body, _) -> send(agent, id, method, path, body), "http://localhost/");
         page.initialize();

@@ -110,6 +110,12 @@ final class RealAgentFixture implements AutoCloseable {
         return this;
     }
 
+    RealAgentFixture withVariables(String id, Map<String, String> variables) {
+        apps.computeIfPresent(
+                new AppId(id), (_, entry) -> new AppCatalog.Entry(entry.app().with(variables), entry.problem()));
+        return this;
+    }
+
     RealAgentFixture withStartMode(String id, StartMode startMode) {
         apps.computeIfPresent(
                 new AppId(id),

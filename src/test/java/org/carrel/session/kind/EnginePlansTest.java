@@ -199,6 +199,9 @@ class EnginePlansTest {
         Job busy = start(RSTUDIO, app);
         Job idle = start(RSTUDIO, app);
         RunningSession session = signIn(busy);
+        Files.writeString(
+                busy.directory().resolve("tmp/rstudio/r.pid"),
+                ProcessHandle.current().pid() + "\n");
         Await.until("R is working", () -> RSTUDIO.isWorking(session, busy.files()));
         assertThat(RSTUDIO.isWorking(signIn(idle), idle.files())).isFalse();
         assertThat(Files.isSymbolicLink(busy.directory().resolve("run/state"))).isFalse();

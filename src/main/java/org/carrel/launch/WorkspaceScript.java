@@ -1,0 +1,40 @@
+package org.carrel.launch;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.carrel.domain.session.Workspace;
+
+/// The script that reports or discards RStudio's saved workspace. It always runs with the user's own rights.
+public final class WorkspaceScript {
+    public static final String NAME = "workspace.sh";
+    public static final String TEXT = read();
+
+    private static final Pattern REPORT =
+            Pattern.compile("carrel: the workspace was (?:not saved|saved \\(([0-9]{1,18}) bytes\\))$");
+
+    private WorkspaceScript() {}
+
+    /// Returns the last report in the lines, which may also contain other output.
+    public static Optional<Workspace> parseReport(List<String> lines) {
+        return lines.reversed().stream()
+                .map(REPORT::matcher)
+                .filter(Matcher::find)
+                .findFirst()
+                .map(it -> it.group(1) == null ? Workspace.LOST : new Workspace(true, Long.parseLong(it.group(1))));
+    }
+
+    private static String read() {
+        try (InputStream in = Objects.requireNonNull(WorkspaceScript.class.getResourceAsStream("/launch/" + NAME))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+#!/bin/sh
+# rserver runs a copy of this script whenever it needs an R process. The copy is in CARREL_RSTUDIO_TMP (start.sh).
+carrel_base=${0%/tmp/rstudio/*}
+
+# rserver drops most of the session's variables. Those that it sets must win, because they say where R's libraries are.
+unset HOME SHELL XDG_CONFIG_DIRS RS_LOGGER_TYPE
+carrel_from_rserver=$(export -p)
+# shellcheck source=/dev/null
+. "${0%/*}/environment"
+eval "$carrel_from_rserver"
+# R's standard error becomes the user's console, so R logs to a file.
+export RS_LOGGER_TYPE="${RS_LOGGER_TYPE:-file}" RS_LOG_DIR="${RS_LOG_DIR:-$CARREL_RSTUDIO_TMP/log}" \
+    RS_LOG_CONF_FILE="${RS_LOG_CONF_FILE:-$CARREL_RSTUDIO_TMP/logging.conf}"
+
+clean_up_after_previous_r() (
+    cd "$CARREL_RSTUDIO_TMP" || return
+    tail -q -n 5 log/*.log >&2 2>/dev/null
+    rm -f log/*.log app-port
+    exits=$(cat exits 2>/dev/null)
+    echo $((${exits:-0} + 1)) >exits
+)
+
+if [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then clean_up_after_previous_r; else /bin/sh "$carrel_base/resume.sh"; fi
+# A killed R leaves this flag set, and the next R does not write it before its first command.
+for carrel_flag in "$RSTUDIO_DATA_HOME"/sessions/active/session-*/properites/executing; do
+    [ ! -f "$carrel_flag" ] || printf 0 >"$carrel_flag"
+done
+echo $$ >"$CARREL_RSTUDIO_TMP/r.pid"
+
+# R always runs the file in R_TESTS (base/R/Rprofile), so the site's and the user's profiles stay untouched.
+export R_TESTS="$carrel_base/hooks.R"
+# The saved library paths are dropped, so a project's profile, such as renv's, must set its own again.
+exec "$CARREL_RSESSION" "$@" --session-rprofile-on-resume-default 1
