@@ -194,7 +194,8 @@ scenario_engines_mixed() {
 # Compare a real RStudio Server with its test double. Supply rstudio=PATH_OF_RSERVER.
 scenario_rstudio() {
     need_parameter rstudio 'the path of rserver. Install RStudio Server from Posit first; no package registry has it'
-    junit RStudioContractTest,RStudioInUseTest,RStudioTest "numbers=$(size 250000000 1000000)"
+    junit RStudioContractTest,RStudioInUseTest,RStudioTest,RStudioSuspensionTest,RStudioWorkspaceTest \
+        "numbers=$(size 250000000 1000000)"
 }
 
 # Sign in, upload a file, survive a crash and reload a Shiny app, in Firefox and in Chromium.
@@ -218,7 +219,7 @@ scenario_nbgitpuller() {
 }
 
 # Open RStudio for users without a machine account. rstudio=PATH_OF_RSERVER replaces the test double.
-scenario_rstudio_class() { need_root && junit RStudioWithoutAccountsTest; }
+scenario_rstudio_class() { need_root && junit RStudioWithoutAccountsTest,RStudioSuspensionTest,RStudioWorkspaceTest; }
 
 # Test the reconnection of Shiny pages with the Shiny of other Debian releases.
 scenario_shiny_versions() {

@@ -310,7 +310,7 @@
       return bar;
     }
     if (asking) {
-      bar.append(element("span", {}, t("sure")), button("yes", "danger", stop), button("no", "", () => ask(false)));
+      bar.append(element("span", {}, workspace() || t("sure")), button("yes", "danger", stop), button("no", "", () => ask(false)));
       return bar;
     }
     // in a tab of its own: what was set on this page stays
@@ -423,10 +423,16 @@
     if (await copyReport(state.appTitle, root.getElementById("why"))) target.textContent = t("copied");
   }
 
+  function workspace() {
+    if (!state.workspace) return "";
+    const size = `${(Math.ceil((state.workspace.bytes / 2 ** 20) * 10) / 10).toLocaleString(host.lang || "en")} MiB`;
+    return t(`workspace.${state.workspace.state}`, { size });
+  }
+
   function ended() {
     const { reason = "" } = state;
     const why = inWords(reason);
-    return { title: "ended", why: why ?? reason, lang: why ? host.lang : "en", act: "again", to: {} };
+    return { title: "ended", why: `${why ?? reason} ${workspace()}`.trim(), lang: why ? host.lang : "en", act: "again", to: {} };
   }
 
   function veil({ title, values, why, lang, act, to = {}, ways = [] }) {

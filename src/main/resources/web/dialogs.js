@@ -1,5 +1,5 @@
 // Dialogs for confirmations, forms and session logs.
-import { facts, remove, text, Trouble } from "./api.js";
+import { facts, post, remove, text, Trouble } from "./api.js";
 import { h } from "./dom.js";
 import { t } from "./words.js";
 
@@ -85,12 +85,24 @@ export function showLog(session, title) {
 
 /**
  * Stops a session after confirmation. A user who stops another user's session can give a reason.
- * @param {{ id: string, owner: string }} session
+ * @param {{ id: string, owner: string, workspace?: { state: string } }} session
  * @param {string} title
  */
 export async function stop(session, title) {
   const why = h("input", { id: "stop-reason", maxlength: MAX_REASON, autocomplete: "off" });
   const field = session.owner !== facts().me?.user && h("div.field", {}, h("label", { for: why.id }, t("stop.reason")), why);
-  if (!(await confirm(t("stop.title", { title }), t("stop.sentence"), t("stop.verb"), field))) return;
+  const sentence = t(session.workspace ? `bar.workspace.${session.workspace.state}` : "stop.sentence");
+  if (!(await confirm(t("stop.title", { title }), sentence, t("stop.verb"), field))) return;
   await remove(`/sessions/${session.id}${why.value && `?reason=${encodeURIComponent(why.value)}`}`);
+}
+
+/**
+ * Starts an ended session again without its saved workspace, after confirmation.
+ * @param {{ app: string, name: string }} session
+ * @param {string} title
+ * @param {Record<string, string>} choices
+ */
+export async function startFresh({ app, name }, title, choices) {
+  if (!(await confirm(t("fresh.title", { title }), t("fresh.sentence"), t("fresh.verb")))) return;
+  location.assign((await (await post("/sessions", { app, name, choices, fresh: true })).json()).url);
 }

@@ -5,6 +5,7 @@ import { frame } from "./frame.js";
 import { said } from "./said.js";
 import { whomToTell } from "./tell.js";
 import { at, t } from "./words.js";
+import { workspace } from "./workspace.js";
 
 const { appTitle, sentence, endedAt, lastLines, appOwners, startUrl, portalUrl, reader } = facts();
 const main = frame({ wide: false, portalUrl });
@@ -15,7 +16,7 @@ main.append(
     "div.sheet.notice",
     {},
     h("h1", {}, t("ended.heading", { title: appTitle })),
-    sentence && h("p.cause", {}, endedAt && t("session.ended-at", { time: at(endedAt) }), said(sentence)),
+    sentence && h("p.cause", {}, endedAt && t("session.ended-at", { time: at(endedAt) }), said(sentence), " ", workspace(facts())),
     appOwners ? !lastLines?.length && !appOwners.includes(reader) && whomToTell(appOwners) : endedAt && h("p.soft", {}, t("ended.files")),
     lastLines?.length > 0 && [h("h2", {}, t("log.last")), h("pre.log", { tabindex: "0" }, lastLines.join("\n"))],
     h(

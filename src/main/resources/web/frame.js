@@ -178,6 +178,8 @@ export const confirm = (title, sentence, verb) => dialogs("confirm", title, sent
 
 export const stop = (session, title) => dialogs("stop", session, title);
 
+export const startFresh = (...words) => dialogs("startFresh", ...words);
+
 /** The last lines of a session's log, read again and again while it is open. */
 export const showLog = (session, title) => dialogs("showLog", session, title);
 

@@ -1,11 +1,12 @@
 // Renders a row of "my sessions", with its title, its stop time, a link and a menu.
 import { post } from "./api.js";
 import { h } from "./dom.js";
-import { showLog, stop, toast } from "./frame.js";
+import { showLog, startFresh, stop, toast } from "./frame.js";
 import { menu } from "./menu.js";
 import { queueOutlook } from "./queue.js";
 import { chip, isSilent, tile, titleOf, willStop } from "./session.js";
 import { ago, at, bytes, duration, now, percent, t } from "./words.js";
+import { workspace } from "./workspace.js";
 
 /**
  * A session and an app as the API shows them (`/api/v1/openapi.json`).
@@ -39,7 +40,7 @@ export function sessionRow(session, apps, said) {
 function fate(session, said) {
   const reason = () => session.reason && said(session.reason);
   if (session.state === "ended")
-    return [session.endedAt && t("session.ended-at", { time: at(session.endedAt) }), reason() || t("session.ended")];
+    return [session.endedAt && t("session.ended-at", { time: at(session.endedAt) }), reason() || t("session.ended"), " ", workspace(session)];
   if (isSilent(session)) return silence(session);
   if (session.successor) return h("strong", {}, t("session.found-again", { node: session.node }));
   if (session.state === "reserved") return session.ahead ? t("session.ahead", { count: session.ahead }) : t("session.next");
@@ -74,8 +75,9 @@ function acts(session, title, apps) {
   const link = (/** @type {string} */ key, /** @type {string} */ href) =>
     h("a.button.primary", { key: "way", href, "aria-label": `${t(key)}: ${title}` }, t(key));
   const log = button("session.log", title, () => showLog(session.id, title));
+  const fresh = app?.available && app.kind === "rstudio" && button("fresh.verb", title, () => startFresh(session, title, chosen(app, session)), "button.quiet.bad");
   if (session.state === "ended")
-    return [app?.available && link("session.start-again", startUrl(app, session.name, chosen(app, session))), menu(t("session.more", { title }), log)];
+    return [app?.available && link("session.start-again", startUrl(app, session.name, chosen(app, session))), menu(t("session.more", { title }), log, fresh)];
   if (isSilent(session))
     return [app?.available && !session.successor && link("silent.anew", startUrl(app, session.name, { "carrel-elsewhere": "1", ...chosen(app, session) }))];
   const isReady = session.state === "ready";

@@ -216,14 +216,16 @@ sub read_tree {
   return;
 }
 
-my ($device, $is_complete, %counted);
+my ($device, $is_complete, $workspace_bytes, %counted);
 
 sub allocated_bytes {
   my ($name, $stat) = @_;
   my $bytes = 512 * $stat->[12];
   return $stat->[3] > 1 && $counted{ $stat->[1] }++ ? 0 : $bytes if !S_ISDIR($stat->[2]);
   return 0 if $stat->[0] != $device;
+  my $earlier_workspace_bytes = $workspace_bytes;
   descend($name, S_IRUSR | S_IXUSR, sub { $bytes += allocated_bytes(@_) }) or $!{ENOENT} or $is_complete = 0;
+  $workspace_bytes = $earlier_workspace_bytes + $bytes if $name eq 'suspended-session-data';
   return $bytes;
 }
 
@@ -231,7 +233,7 @@ sub measure {
   # Users must not be able to hide files from their quota by removing their own permissions.
   chmod S_IMODE((stat $root)[2]) | S_IRUSR | S_IXUSR, $root if !(-r $root && -x _);
   enter(enter_parent($_[0])) or fail();
-  ($device, $is_complete) = ((stat '.')[0], 1);
+  ($device, $is_complete, $workspace_bytes) = ((stat '.')[0], 1, 0);
   my ($total, @largest) = (0);
   each_entry_folders_last(sub {
     $total += my $bytes = allocated_bytes(@_);
@@ -240,7 +242,7 @@ sub measure {
     pop @largest if @largest > $MAX_LARGEST;
   }) or fail();
   send_entry(@$_) for @largest;
-  return ($total, $is_complete);
+  return ($total, $is_complete, $workspace_bytes);
 }
 
 # ---- changing

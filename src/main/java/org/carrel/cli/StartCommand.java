@@ -87,12 +87,19 @@ final class StartCommand extends ApiCommand {
     @Option(names = "--no-wait", description = "Do not wait until the session is ready.")
     boolean noWait;
 
+    @Option(names = "--fresh", description = "Delete the saved RStudio workspace instead of restoring it.")
+    boolean fresh;
+
+    @Option(names = "--yes", description = "Skip the confirmation prompt of --fresh.")
+    boolean yes;
+
     private boolean hasWaited;
     private int reconnectsLeft;
 
     @Override
     public Integer call() throws IOException, CommandException, InterruptedException {
         ApiClient client = client();
+        if (fresh && !yes) confirmFreshStart();
         Instant requestedAt = now();
         if (instead.isPresent()) stopOtherSession(client, instead.get());
         SessionInfo session = requestStart(client);
@@ -105,6 +112,13 @@ final class StartCommand extends ApiCommand {
         printProgress("Ready after "
                 + Formatting.seconds(Duration.between(requestedAt, now()).toMillis()) + ".");
         return printResult(current, client);
+    }
+
+    private void confirmFreshStart() throws IOException, CommandException {
+        if (!environment().terminal())
+            throw new CommandException(ExitCode.USAGE, "--fresh deletes the saved workspace. Add --yes to confirm.");
+        if (!environment().confirm("Delete the saved workspace of " + Formatting.clean(app) + "? [y/N] "))
+            throw new CommandException(ExitCode.FAILED, "Canceled. The workspace was not deleted.");
     }
 
     /// Returns a notice if the running session has different options than requested, or an empty string otherwise.
@@ -152,7 +166,8 @@ final class StartCommand extends ApiCommand {
                         queue,
                         ticket,
                         elsewhere,
-                        choices.isEmpty() ? null : choices);
+                        choices.isEmpty() ? null : choices,
+                        fresh ? true : null);
                 return client.post(ApiProtocol.SESSIONS, request, SessionInfo.class);
             } catch (ApiException refusal) {
                 ticket = refusal.problem().map(Problem::ticket).orElse(null);

@@ -8,6 +8,7 @@ import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.EventReader;
 import org.carrel.web.api.SessionInfo;
+import org.carrel.web.api.WorkspaceInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,6 +39,8 @@ final class StopCommand extends ApiCommand {
     public Integer call() throws IOException, CommandException {
         ApiClient client = client();
         SessionInfo session = sessionArgument.find(client, false);
+        if (WorkspaceInfo.AT_RISK.equals(session.workspace()))
+            printlnError("R is busy. If it cannot be interrupted within 2 minutes, its workspace is lost.");
         if (environment().terminal() && !yes && !environment().confirm("Stop " + describe(session) + "? [y/N] "))
             throw new CommandException(ExitCode.FAILED, "Canceled. The session was not stopped.");
         String query = reason.map(it -> "?reason=" + URLEncoder.encode(it, StandardCharsets.UTF_8))
@@ -47,6 +50,7 @@ final class StopCommand extends ApiCommand {
         if (!noWait && !current.state().equals("ended")) current = waitForEnd(session.id(), client);
         if (server.json) printJson(current);
         else println((current.state().equals("ended") ? "Stopped " : "Stopping ") + title(session) + ".");
+        if (current.workspace() != null && !server.json) printlnError(describe(current.workspace()));
         return ExitCode.OK.code();
     }
 
@@ -59,6 +63,13 @@ final class StopCommand extends ApiCommand {
     private String describe(SessionInfo session) {
         return Formatting.clean(session.owner()) + "'s session " + title(session) + ", started "
                 + Formatting.ago(session.since(), now());
+    }
+
+    private static String describe(WorkspaceInfo workspace) {
+        Long bytes = workspace.bytes();
+        return bytes == null
+                ? "The workspace was not saved."
+                : "The workspace was saved (" + Formatting.bytes(bytes) + ").";
     }
 
     private static SessionInfo waitForEnd(String id, ApiClient client) throws IOException {

@@ -15,6 +15,8 @@ import org.carrel.domain.session.Workspace;
 public final class WorkspaceScript {
     public static final String NAME = "workspace.sh";
     public static final String TEXT = read();
+    /// A session that is launched with this variable discards the saved workspace.
+    public static final String FRESH_VARIABLE = "CARREL_START_FRESH";
 
     private static final Pattern REPORT =
             Pattern.compile("carrel: the workspace was (?:not saved|saved \\(([0-9]{1,18}) bytes\\))$");

@@ -50,7 +50,7 @@ trap '' INT TERM HUP QUIT USR1 USR2
 if carrel_pid=$(cat "$CARREL_RSTUDIO_TMP/r.pid" 2>/dev/null); then
     while kill -0 "$carrel_pid" 2>/dev/null; do sleep 0.1; done
     tail -q -n 5 "$CARREL_RSTUDIO_TMP"/log/*.log 2>/dev/null
-    /bin/sh "$carrel_base/workspace.sh" report "$RSTUDIO_DATA_HOME"
+    [ -n "${CARREL_TEMPORARY_HOME:-}" ] || /bin/sh "$carrel_base/workspace.sh" report "$RSTUDIO_DATA_HOME"
 fi
 kill -9 $! 2>/dev/null
 exit "$carrel_status"

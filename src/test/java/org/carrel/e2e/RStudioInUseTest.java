@@ -92,6 +92,22 @@ class RStudioInUseTest {
     }
 
     @Test
+    void a_stop_reports_the_saved_workspace_and_a_fresh_start_deletes_it() throws Exception {
+        RStudioSessionClient ada = startSession("ada");
+        ada.page().initialize();
+        ada.page().type("x <- \"kept\"");
+        ada.page().value("x");
+        ada.stop();
+        assertThat(ada.sessionInfo().at("/workspace/bytes").asLong()).isPositive();
+
+        ada.gateway().requestSession("ada", "{\"app\":\"rstudio\",\"fresh\":true}");
+        RStudioSessionClient fresh = startSession("ada");
+        fresh.page().initialize();
+        assertThat(fresh.page().value("exists(\"x\")")).isEqualTo("FALSE");
+        fresh.stop();
+    }
+
+    @Test
     void uploads_of_many_megabytes_arrive_whole() throws Exception {
         RStudioSessionClient ben = startSession("ben");
         ben.page().initialize();

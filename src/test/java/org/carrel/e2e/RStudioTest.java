@@ -339,6 +339,17 @@ class RStudioTest {
                     .as("never two at once")
                     .hasSize(1);
             after.stop();
+            RunningCarrel remote = nodes.get(Integer.parseInt(here.substring(1)) - 1);
+            assertThat(remote.awaitState("admin", after.session(), "ended")
+                            .at("/workspace/bytes")
+                            .asLong())
+                    .isPositive();
+            remote.requestSession("admin", "{\"app\":\"rstudio\",\"fresh\":true}");
+            RStudioSessionClient fresh =
+                    RStudioSessionClient.of(remote, "admin", remote.start("admin", "rstudio", "default"));
+            fresh.page().initialize();
+            assertThat(fresh.page().value("exists(\"x\")")).isEqualTo("FALSE");
+            fresh.stop();
         } finally {
             gateway.send("admin", "POST", "/api/v1/nodes/" + here + "/undrain", "");
         }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.RStudioServerDouble;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs RStudio Server, or its double, for users who have no account on the machine.
@@ -40,6 +42,32 @@ class RStudioWithoutAccountsTest {
             assertThat(ada.page().value("x")).isEqualTo("kept");
             ada.stop();
             assertThat(open(carrel, "ada").page().value("x")).isEqualTo("kept");
+        }
+    }
+
+    /// A stopped process stands for a call into native code, during which R does not react to signals.
+    @Test
+    @Timeout(400)
+    void a_stop_waits_for_a_long_native_call_and_reports_the_loss_if_the_call_never_returns(@TempDir Path bin)
+            throws Exception {
+        String settings = "apps: {rstudio: {kind: rstudio, command: " + RStudioServerDouble.program(bin) + "}}";
+        try (RunningCarrel carrel = RunningCarrel.up(settings)) {
+            RStudioSessionClient ada = open(carrel, "ada");
+            RStudioSessionClient ben = open(carrel, "ben");
+            String slow = ada.page().value("Sys.getpid()");
+            ThreeMachines.run("kill", "-STOP", slow, ben.page().value("Sys.getpid()"));
+            for (RStudioSessionClient client : List.of(ada, ben))
+                carrel.send("admin", "DELETE", "/api/v1/sessions/" + client.session(), "");
+            Thread.sleep(Duration.ofSeconds(90));
+            ThreeMachines.run("kill", "-CONT", slow);
+            assertThat(carrel.awaitState("ada", ada.session(), "ended")
+                            .at("/workspace/state")
+                            .asText())
+                    .isEqualTo("saved");
+            assertThat(carrel.awaitState("ben", ben.session(), "ended")
+                            .at("/workspace/state")
+                            .asText())
+                    .isEqualTo("lost");
         }
     }
 

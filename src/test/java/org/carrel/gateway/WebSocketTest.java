@@ -16,6 +16,8 @@ import org.carrel.gateway.support.EchoSocket;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
 import org.carrel.gateway.support.RawClient.Reply;
+import org.carrel.session.kind.RStudioCookieKeys;
+import org.carrel.session.kind.RStudioDriver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +92,19 @@ class WebSocketTest {
             client.send(text("keep alive"));
             EchoSocket.read(client.in());
             assertThat(stage.input()).isZero();
+        }
+    }
+
+    @Test
+    void typing_in_an_rstudio_terminal_is_input_and_its_keep_alive_message_is_not() throws IOException {
+        ProxyRules rules = new RStudioDriver(new RStudioCookieKeys(), false).rules();
+        stage.with(ADA_SESSION, "ada", backend.endpoint(), rules, List.of());
+        try (RawClient client = connected()) {
+            for (String message : List.of("b", "ax", "b")) {
+                client.send(text(message));
+                EchoSocket.read(client.in());
+            }
+            assertThat(stage.input()).isEqualTo("ax".length());
         }
     }
 

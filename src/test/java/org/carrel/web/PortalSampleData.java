@@ -174,6 +174,7 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -222,6 +223,7 @@ final class PortalSampleData {
                 ready ? now.plus(Duration.ofMinutes(minutesLeft)) : null,
                 null,
                 state.equals("reserved") ? 0 : null,
+                null,
                 null,
                 null,
                 null,
@@ -374,6 +376,7 @@ final class PortalSampleData {
                 null,
                 null,
                 true,
+                null,
                 null,
                 null,
                 null);

@@ -18,6 +18,7 @@ import org.carrel.cluster.rpc.NodeMessages.QueueJson;
 import org.carrel.cluster.rpc.NodeMessages.Rules;
 import org.carrel.cluster.rpc.NodeMessages.SessionJson;
 import org.carrel.cluster.rpc.NodeMessages.WorkloadJson;
+import org.carrel.cluster.rpc.NodeMessages.WorkspaceJson;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
@@ -40,6 +41,7 @@ import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.session.Workspace;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
@@ -230,13 +232,22 @@ public final class NodeMessageCodec {
 
     static EndJson toJson(End end) {
         EndParts parts = EndParts.of(end);
-        return new EndJson(parts.kind(), parts.text(), parts.status(), parts.lastLines());
+        return new EndJson(
+                parts.kind(),
+                parts.text(),
+                parts.status(),
+                parts.lastLines(),
+                end.workspace()
+                        .map(it -> new WorkspaceJson(it.saved(), it.bytes()))
+                        .orElse(null));
     }
 
     static End end(EndJson json) {
         int status = Optional.ofNullable(json.status()).orElse(0);
         List<String> lines = Optional.ofNullable(json.lastLines()).orElse(List.of());
-        return new EndParts(json.kind(), json.text(), status, lines).end();
+        return new EndParts(json.kind(), json.text(), status, lines)
+                .end()
+                .with(Optional.ofNullable(json.workspace()).map(it -> new Workspace(it.saved(), it.bytes())));
     }
 
     static Rules toJson(ProxyRules rules) {

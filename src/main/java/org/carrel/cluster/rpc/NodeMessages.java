@@ -103,7 +103,8 @@ public final class NodeMessages {
             String reason,
             @Nullable Instant stopsAt,
             @Nullable String project,
-            @Nullable Boolean anyway) {}
+            @Nullable Boolean anyway,
+            @Nullable String stopEffect) {}
 
     /// @param mark an opaque cursor for the next request
     /// @param whole true if all sessions are listed, false if only the changes since the request's cursor are
@@ -210,7 +211,10 @@ public final class NodeMessages {
             String kind,
             String text,
             @Nullable Integer status,
-            @Nullable List<String> lastLines) {}
+            @Nullable List<String> lastLines,
+            @Nullable WorkspaceJson workspace) {}
+
+    record WorkspaceJson(boolean saved, long bytes) {}
 
     record WorkloadJson(
             String launcher,

@@ -112,7 +112,8 @@ final class PlacementMessages {
             FencingTokenJson turn,
             long epoch,
             long waitedMillis,
-            @Nullable Map<String, String> choices)
+            @Nullable Map<String, String> choices,
+            @Nullable Boolean fresh)
             implements Call {
         @Override
         public PlacementCall call() {
@@ -122,7 +123,7 @@ final class PlacementMessages {
                     fencingTokenOf(turn),
                     epoch,
                     clampDuration(waitedMillis),
-                    NodeMessageCodec.selection(choices));
+                    NodeMessageCodec.selection(choices).withFresh(Boolean.TRUE.equals(fresh)));
         }
     }
 
@@ -276,6 +277,7 @@ final class PlacementMessages {
     /// A node's report on whether it can run a session.
     /// @param warm null if the node runs an older version without warm sessions
     /// @param choices null if the node runs an older version that ignores the selected options
+    /// @param fresh null if the node runs an older version that always restores the saved workspace
     record Report(
             LoadJson load,
             long epoch,
@@ -288,7 +290,8 @@ final class PlacementMessages {
             boolean calledOff,
             @Nullable Boolean warm,
             @Nullable String obstacle,
-            @Nullable Boolean choices)
+            @Nullable Boolean choices,
+            @Nullable Boolean fresh)
             implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
@@ -391,7 +394,8 @@ final class PlacementMessages {
                         FencingTokenJson.of(turn),
                         epoch,
                         waited.toMillis(),
-                        NodeMessageCodec.toJson(selection));
+                        NodeMessageCodec.toJson(selection),
+                        selection.fresh() ? true : null);
             case PlacementCall.Withdraw(NodeEvent.Withdraw(var key, var once, var extent, var because)) ->
                 new Withdraw(
                         NodeMessageCodec.toJson(key),
@@ -405,9 +409,8 @@ final class PlacementMessages {
     /// session, such as the memory size. If the call includes such options, an older node is marked as unsuitable.
     static PlacementReply reply(PlacementCall call, Answer answer) {
         boolean choicesIgnored = call instanceof PlacementCall.Query(var ask, var selection)
-                && !selection.isEmpty()
                 && answer instanceof Report report
-                && report.choices() == null;
+                && (!selection.isEmpty() && report.choices() == null || selection.fresh() && report.fresh() == null);
         return choicesIgnored && answer.reply() instanceof PlacementReply.OfAgent(NodeAnswer.Report report)
                 ? new PlacementReply.OfAgent(report.withProblem(Optional.of(CHOICES_UNSUPPORTED)))
                 : answer.reply();
@@ -452,6 +455,7 @@ final class PlacementMessages {
                         report.canceled(),
                         report.warm(),
                         report.problem().orElse(null),
+                        true,
                         true);
             case NodeAnswer.Current now ->
                 throw new IllegalStateException("unexpected response to a placement request: " + now);

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.carrel.cluster.rpc.NodeMessages.SampleJson;
 import org.carrel.cluster.view.Sample;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.StopEffect;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the usage samples of sessions. A node sends only its latest samples, and the receiving node
@@ -47,7 +49,10 @@ final class RemoteSamples {
                 sample.verdict().reason(),
                 stopsAt.orElse(null),
                 sample.project().orElse(null),
-                sample.verdict().stopsAnyway());
+                sample.verdict().stopsAnyway(),
+                sample.stopEffect() == StopEffect.LOSES
+                        ? null
+                        : sample.stopEffect().name());
     }
 
     /// Combines the samples from another node with their history.
@@ -74,7 +79,15 @@ final class RemoteSamples {
                 json.connections(),
                 json.lastInput(),
                 verdict(json),
-                Optional.ofNullable(json.project()).filter(it -> it.length() <= MAX_PROJECT_LENGTH));
+                Optional.ofNullable(json.project()).filter(it -> it.length() <= MAX_PROJECT_LENGTH),
+                stopEffect(json));
+    }
+
+    private static StopEffect stopEffect(SampleJson json) {
+        return Stream.of(StopEffect.values())
+                .filter(effect -> effect.name().equals(json.stopEffect()))
+                .findFirst()
+                .orElse(StopEffect.LOSES);
     }
 
     private static IdleVerdict verdict(SampleJson json) {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.idle.IdleVerdict;
+import org.carrel.domain.session.StopEffect;
 
 /// The latest measurements of a running session.
 /// @param cpuPercent the CPU usage of the process tree since the previous sample, as a percentage of one core
@@ -20,9 +21,37 @@ public record Sample(
         int connections,
         Instant lastInput,
         IdleVerdict verdict,
-        Optional<String> project) {
+        Optional<String> project,
+        StopEffect stopEffect) {
     public Sample {
         cpuHistory = List.copyOf(cpuHistory);
         memoryHistory = List.copyOf(memoryHistory);
+    }
+
+    /// Creates the sample of a session that does not suspend.
+    public Sample(
+            double cpuPercent,
+            long memoryBytes,
+            List<Double> cpuHistory,
+            List<Long> memoryHistory,
+            int connections,
+            Instant lastInput,
+            IdleVerdict verdict,
+            Optional<String> project) {
+        this(
+                cpuPercent,
+                memoryBytes,
+                cpuHistory,
+                memoryHistory,
+                connections,
+                lastInput,
+                verdict,
+                project,
+                StopEffect.LOSES);
+    }
+
+    public Sample with(StopEffect effect) {
+        return new Sample(
+                cpuPercent, memoryBytes, cpuHistory, memoryHistory, connections, lastInput, verdict, project, effect);
     }
 }

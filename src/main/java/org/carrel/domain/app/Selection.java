@@ -9,7 +9,9 @@ import java.util.stream.Collectors;
 
 /// The options that a user selected for an app. A choice that is not listed uses its first option.
 /// @param options at most `Choices.MAX_CHOICES` options, keyed by the name of the choice and sorted for display
-public record Selection(Map<String, String> options) {
+/// @param fresh whether to delete the saved workspace instead of restoring it. This applies to one start, so a session
+///     does not store it
+public record Selection(Map<String, String> options, boolean fresh) {
     public static final Selection NONE = new Selection(Map.of());
 
     public Selection {
@@ -19,6 +21,14 @@ public record Selection(Map<String, String> options) {
                 "choice and option names can contain only letters,"
                         + " digits, \".\", \"_\" and \"-\". Example: `size=large`"));
         options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
+    }
+
+    public Selection(Map<String, String> options) {
+        this(options, false);
+    }
+
+    public Selection withFresh(boolean isFresh) {
+        return new Selection(options, isFresh);
     }
 
     /// Parses the format that `toString` produces.

@@ -13,6 +13,8 @@ public enum KindTrait {
     RUNS_PROGRAMS,
     /// Sessions can belong to a server that is already running (`rserver`).
     ATTACHES,
+    /// A stopped session saves its workspace in the user's home, and the next session with the same name restores it.
+    SUSPENDS,
     /// By default, apps of this kind store the user's files. Their sessions therefore run on the node that has
     /// those files.
     KEEPS_FILES,

@@ -165,7 +165,7 @@ final class SessionTransitions {
                         now,
                         reserved,
                         Sharing.NONE,
-                        app.choices().made(),
+                        app.choices().made().withFresh(false),
                         List.of())
                 .boundTo(start.account())
                 .withPublishedApp(app);
@@ -307,7 +307,9 @@ final class SessionTransitions {
         Entry entry = entries.get(id);
         if (entry == null) return;
         switch (entry.state()) {
-            case Draining(var workload, var deadline, var reason) -> end(entry, reason, Optional.of(workload));
+            case Draining(var workload, var deadline, var reason) ->
+                // The result of a suspension is known only now, and comes with the completed reason.
+                end(entry, how.workspace().isPresent() ? how : reason, Optional.of(workload));
             case Starting(var deadline, var workload, var fetched, var _)
             when workload.isPresent() -> end(entry, how, workload);
             case Ready(var workload) -> end(entry, how, Optional.of(workload));

@@ -1,6 +1,7 @@
 package org.carrel.domain.session;
 
 import java.util.List;
+import java.util.Optional;
 
 /// The reason why a session ended. The reason is kept for a while, so that the user can see it.
 public sealed interface End {
@@ -16,11 +17,29 @@ public sealed interface End {
         };
     }
 
-    record Stopped(String by) implements End {
+    /// Returns what became of the workspace, if Carrel suspended the session.
+    default Optional<Workspace> workspace() {
+        return Optional.empty();
+    }
+
+    /// Adds the result of a suspension. A session that ended in any other way has no such result.
+    default End with(Optional<Workspace> workspace) {
+        return switch (this) {
+            case Stopped stopped -> new Stopped(stopped.by(), workspace);
+            case Idle idle -> new Idle(idle.why(), workspace);
+            case Exited _, Failed _, Lost _ -> this;
+        };
+    }
+
+    record Stopped(String by, Optional<Workspace> workspace) implements End {
         private static final String REASON_SEPARATOR = ", who says: ";
 
         public static final Stopped ACCOUNT_REMOVED =
                 withReason("an administrator", "the account was removed or renamed");
+
+        public Stopped(String by) {
+            this(by, Optional.empty());
+        }
 
         /// Records who stopped a session and why. Both values go into one string, so that every Carrel version
         /// can store and display them.
@@ -39,7 +58,11 @@ public sealed interface End {
         }
     }
 
-    record Idle(String why) implements End {
+    record Idle(String why, Optional<Workspace> workspace) implements End {
+        public Idle(String why) {
+            this(why, Optional.empty());
+        }
+
         @Override
         public String sentence() {
             return "stopped because " + why;

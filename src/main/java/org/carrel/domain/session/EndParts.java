@@ -14,8 +14,8 @@ public record EndParts(String kind, String text, int status, List<String> lastLi
 
     public static EndParts of(End end) {
         return switch (end) {
-            case End.Stopped(var by) -> new EndParts("stopped", by, 0, List.of());
-            case End.Idle(var reason) -> new EndParts("idle", reason, 0, List.of());
+            case End.Stopped(var by, var _) -> new EndParts("stopped", by, 0, List.of());
+            case End.Idle(var reason, var _) -> new EndParts("idle", reason, 0, List.of());
             case End.Exited(var status, var lines, var cause) -> new EndParts("exited", cause, status, lines);
             case End.Failed(var cause, var lines) -> new EndParts("failed", cause, 0, lines);
             case End.Lost(var how) -> new EndParts("lost", how, 0, List.of());

@@ -35,6 +35,7 @@ import org.carrel.feature.quotas.disk.DiskUseService;
 import org.carrel.feature.quotas.disk.HomeMeter;
 import org.carrel.feature.quotas.disk.HomeWriters;
 import org.carrel.feature.quotas.disk.UploadLimits;
+import org.carrel.feature.quotas.disk.WorkspaceAllowance;
 import org.carrel.feature.quotas.term.EndTermCommand;
 import org.carrel.feature.quotas.term.FileEraser;
 import org.carrel.feature.quotas.term.TermMembers;
@@ -74,7 +75,9 @@ public final class QuotasFeature implements Feature {
                 node.apps.processLauncher.formerCopies(),
                 node.settings.node().name());
         HomeMeter meter = user -> files(node).measure(node.users.registry.idOf(user), HomePath.ROOT);
-        node.extensions.provide(WriteLimits.class, new UploadLimits(use, node.users.registry, meter, node.time));
+        WorkspaceAllowance workspaces = new WorkspaceAllowance(node.apps::catalog, node.apps.kinds.traits(), use);
+        node.extensions.provide(
+                WriteLimits.class, new UploadLimits(use, node.users.registry, meter, node.time, workspaces::bytesOf));
         node.extensions.provide(Banners.Personal.class, new DiskBanners(use, node.time));
         node.extensions.provide(
                 RightsByName.class, name -> limits(node).byUser().containsKey(name));

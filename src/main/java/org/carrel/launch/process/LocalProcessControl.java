@@ -278,6 +278,11 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
+    public String runWorkspaceScript(int uid, boolean discards) throws IOException {
+        return rsessions.runWorkspaceScript(uid, discards);
+    }
+
+    @Override
     public List<ForkingServers.Child> children(SessionLeader identity) throws IOException {
         requireSessionProcess(identity);
         return children.all(identity);

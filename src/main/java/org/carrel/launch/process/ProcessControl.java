@@ -61,6 +61,9 @@ interface ProcessControl extends AutoCloseable {
     /// exited.
     void signal(RSession session, Signal signal) throws IOException;
 
+    /// Runs `WorkspaceScript` as a personal system account, and returns its report.
+    String runWorkspaceScript(int uid, boolean discards) throws IOException;
+
     /// Returns the processes of a session that each serve one connection.
     List<ForkingServers.Child> children(SessionLeader identity) throws IOException;
 

@@ -18,6 +18,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.Workspace;
 import org.carrel.launch.AttachedServer;
 import org.carrel.launch.GuestSessions;
 import org.carrel.launch.LaunchException;
@@ -25,6 +26,7 @@ import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.WorkloadLog;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,11 +86,29 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
         SessionId holder = sessionsByUid.putIfAbsent(account.uid(), spec.id());
         if (holder != null && !holder.equals(spec.id()))
             throw new LaunchException("the account " + name + " already has a session on this node");
+        if (spec.environment().containsKey(WorkspaceScript.FRESH_VARIABLE)) discardWorkspace(spec.id(), account.uid());
         log.info("session attached to RStudio Server session={} user={} account={}", spec.id(), spec.user(), name);
         return new Handle(
                 NAME,
                 VERSION,
                 Map.of("session", spec.id().value(), "account", name, "uid", Integer.toString(account.uid())));
+    }
+
+    private void discardWorkspace(SessionId id, int uid) throws LaunchException {
+        try {
+            if (rescan().stream().anyMatch(session -> session.uid() == uid))
+                throw new IOException("R is still running; quit R first");
+            processControl.runWorkspaceScript(uid, true);
+        } catch (IOException e) {
+            sessionsByUid.remove(uid, id);
+            throw new LaunchException("could not delete the saved workspace: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Optional<Workspace> savedWorkspace(Handle handle) throws IOException {
+        return WorkspaceScript.parseReport(List.of(
+                processControl.runWorkspaceScript(ParsedHandle.from(handle).uid(), false)));
     }
 
     private record ParsedHandle(SessionId id, int uid) {

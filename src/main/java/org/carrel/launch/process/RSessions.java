@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.LocalProcesses.Activity;
 import org.carrel.launch.RSessionProperties;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +47,8 @@ final class RSessions {
     private static final int MAX_TREE_SIZE = 1_000;
     private static final String READ_TIMEOUT_SECONDS = "5";
     private static final int MAX_READ_BYTES = 64 << 10;
-    private static final String FILES = ".local/share/rstudio/sessions/active";
+    private static final String DATA_HOME = ".local/share/rstudio";
+    private static final String FILES = DATA_HOME + "/sessions/active";
     private static final String READ_PROPERTIES_SCRIPT = """
             cd "$1" 2>/dev/null || exit 0
             n=0
@@ -206,6 +208,16 @@ final class RSessions {
         return processTree;
     }
 
+    String runWorkspaceScript(int uid, boolean discards) throws IOException {
+        Account account = SystemAccounts.of(uid)
+                .filter(_ -> isAllowed(uid))
+                .orElseThrow(() -> new IOException("uid " + uid + " is not a personal system account"));
+        String directory = account.home().resolve(DATA_HOME).toString();
+        return runAs(account, WorkspaceScript.TEXT, discards ? "discard" : "report", directory).stream()
+                .findFirst()
+                .orElse("");
+    }
+
     // ---- Activity
 
     private Optional<Activity> activity(int uid) {
@@ -222,10 +234,15 @@ final class RSessions {
     private List<String> readProperties(Account account) throws IOException {
         Path directory = account.home().resolve(FILES);
         if (!separateUids && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return List.of();
+        return runAs(account, READ_PROPERTIES_SCRIPT, directory.toString());
+    }
+
+    private List<String> runAs(Account account, String script, String... arguments) throws IOException {
         // The timeout prevents a hang if the user has replaced a file with a named pipe.
         List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", READ_TIMEOUT_SECONDS));
         if (separateUids) command.addAll(Spawn.dropTo(account.uid(), account.gid()));
-        command.addAll(List.of("/bin/sh", "-c", READ_PROPERTIES_SCRIPT, "carrel-look", directory.toString()));
+        command.addAll(List.of("/bin/sh", "-c", script, "carrel-look"));
+        command.addAll(List.of(arguments));
         Process process = SystemCommands.builder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .redirectInput(Path.of("/dev/null").toFile())

@@ -137,6 +137,12 @@ final class StarterClient implements ProcessControl {
     }
 
     @Override
+    public String runWorkspaceScript(int uid, boolean discards) throws IOException {
+        return starter.ask(new Request.RunWorkspaceScript(uid, discards), Response.WorkspaceReport.class)
+                .text();
+    }
+
+    @Override
     public List<ForkingServers.Child> children(SessionLeader identity) throws IOException {
         return starter.ask(new Request.Children(identity), Response.FoundChildren.class)
                 .all();

@@ -132,6 +132,9 @@ final class StarterMessages {
 
         record SignalRSession(Signal signal, RSession to) implements Request {}
 
+        /// The response is `WorkspaceReport`.
+        record RunWorkspaceScript(int uid, boolean discards) implements Request {}
+
         /// The response is `FoundChildren`.
         record Children(SessionLeader identity) implements Request {}
 
@@ -208,6 +211,8 @@ final class StarterMessages {
         }
 
         record MeasuredRSession(RSession.Use use) implements Response {}
+
+        record WorkspaceReport(String text) implements Response {}
 
         record FoundChildren(List<Child> all) implements Response {
             public FoundChildren {

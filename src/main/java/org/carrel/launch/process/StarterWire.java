@@ -101,7 +101,8 @@ final class StarterWire {
         FORMER_COPIES,
         ERASE,
         PREPARE_SLEEP,
-        SLEEP
+        SLEEP,
+        RUN_WORKSPACE_SCRIPT
     }
 
     private enum ResponseType {
@@ -124,7 +125,8 @@ final class StarterWire {
         FOUND_HOMES,
         PACKED,
         SLURM,
-        PREPARED_FOLDER
+        PREPARED_FOLDER,
+        WORKSPACE_REPORT
     }
 
     // ---- Messages
@@ -232,6 +234,10 @@ final class StarterWire {
                     write(writeEnum(out, RequestType.MEASURE_RSESSION), session);
                 case Request.SignalRSession(var signal, var to) ->
                     write(writeEnum(writeEnum(out, RequestType.SIGNAL_RSESSION), signal), to);
+                case Request.RunWorkspaceScript(var uid, var discards) -> {
+                    writeEnum(out, RequestType.RUN_WORKSPACE_SCRIPT).writeInt(uid);
+                    out.writeBoolean(discards);
+                }
                 case Request.Children(var identity) -> write(writeEnum(out, RequestType.CHILDREN), identity);
                 case Request.EndChild(var identity, var connection) -> {
                     write(writeEnum(out, RequestType.END_CHILD), identity);
@@ -306,6 +312,7 @@ final class StarterWire {
             case LOCATE_RSESSIONS -> new Request.LocateRSessions();
             case MEASURE_RSESSION -> new Request.MeasureRSession(rsession(in));
             case SIGNAL_RSESSION -> new Request.SignalRSession(readEnum(in, Signal.values()), rsession(in));
+            case RUN_WORKSPACE_SCRIPT -> new Request.RunWorkspaceScript(in.getInt(), readBoolean(in));
             case CHILDREN -> new Request.Children(identity(in));
             case END_CHILD -> new Request.EndChild(identity(in), in.getLong());
             case SWEEP -> new Request.Sweep(identity(in), text(in));
@@ -341,6 +348,7 @@ final class StarterWire {
                     out.writeBoolean(use.activity().isPresent());
                     if (use.activity().isPresent()) write(out, use.activity().get());
                 }
+                case Response.WorkspaceReport(var text) -> write(writeEnum(out, ResponseType.WORKSPACE_REPORT), text);
                 case Response.FoundChildren(var all) ->
                     writeList(writeEnum(out, ResponseType.FOUND_CHILDREN), all, StarterWire::write);
                 case Response.DirectoriesCreated(var runAs) -> {
@@ -386,6 +394,7 @@ final class StarterWire {
             case MEASURED_RSESSION ->
                 new Response.MeasuredRSession(
                         new RSession.Use(usage(in), readBoolean(in) ? Optional.of(activity(in)) : Optional.empty()));
+            case WORKSPACE_REPORT -> new Response.WorkspaceReport(text(in));
             case FOUND_CHILDREN -> new Response.FoundChildren(list(in, StarterWire::child));
             case DIRECTORIES_CREATED ->
                 new Response.DirectoriesCreated(new ContainerHost.RunAs(

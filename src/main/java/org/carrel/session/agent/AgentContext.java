@@ -199,6 +199,10 @@ record AgentContext(
         }
     }
 
+    Suspensions suspensions() {
+        return new Suspensions(this);
+    }
+
     WorkloadEnds ends() {
         return new WorkloadEnds(this);
     }

@@ -173,6 +173,10 @@ final class SessionAdoption {
     }
 
     private Ended endedState(SessionRecord record, End otherwise) {
-        return new Ended(record.end().orElse(otherwise), now);
+        return new Ended(
+                record.end()
+                        .map(reason -> agentContext.suspensions().withResult(reason, record, false))
+                        .orElse(otherwise),
+                now);
     }
 }

@@ -36,6 +36,7 @@ import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
+import org.carrel.domain.session.StopEffect;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
@@ -325,25 +326,30 @@ final class SessionMonitor implements AutoCloseable {
         // Stop the session only if its CPU usage is known and no input has arrived during this check.
         boolean sure = usageHistory.hasCpuRate() && lastInput.equals(runtime.lastInput());
         if (verdict instanceof IdleVerdict.Stop(var reason) && sure)
-            eventLoop.send(new NodeEvent.Stop(
-                    session.id(), new End.Idle(reason + unseenKill(session, lastInput) + restoreHint(session))));
+            eventLoop.send(new NodeEvent.Stop(session.id(), new End.Idle(reason + unseenKill(session, lastInput))));
         return new Sample(
-                usageHistory.cpuPercent(),
-                measurement.usage().pssBytes(),
-                usageHistory.cpuHistory(),
-                usageHistory.memoryHistory(),
-                runtime.connections(),
-                lastInput,
-                withTimeLimit(target, verdict, now),
-                measurement.activity().flatMap(Activity::project));
+                        usageHistory.cpuPercent(),
+                        measurement.usage().pssBytes(),
+                        usageHistory.cpuHistory(),
+                        usageHistory.memoryHistory(),
+                        runtime.connections(),
+                        lastInput,
+                        withTimeLimit(target, verdict, now),
+                        measurement.activity().flatMap(Activity::project))
+                .with(stopEffect(session, measurement.working()));
     }
 
-    /// Returns a suffix for the stop message that tells the user whether their work will be restored.
-    private String restoreHint(Session session) {
-        KindDriver driver = agentContext.kinds().get(session.kind());
-        return driver == null
-                ? ""
-                : driver.restoreNotice().map(what -> "; " + what).orElse("");
+    private StopEffect stopEffect(Session session, boolean isWorking) {
+        if (!suspends(session)) return StopEffect.LOSES;
+        return isWorking ? StopEffect.MAY_LOSE : StopEffect.SAVES;
+    }
+
+    private boolean suspends(Session session) {
+        return appCatalog
+                .definition(session.app())
+                .filter(app -> app.kind().equals(session.kind())
+                        && agentContext.suspensions().suspends(app))
+                .isPresent();
     }
 
     /// Decides whether to suspend a session so that it can resume on another node. Returns a stop verdict if this
@@ -351,7 +357,7 @@ final class SessionMonitor implements AutoCloseable {
     private Optional<IdleVerdict> drainVerdict(SampleTarget target, ActivitySignals useSignals) {
         boolean draining = views.current().nodes().stream()
                 .anyMatch(node -> node.name().equals(target.session().node()) && node.draining());
-        boolean suspends = agentContext.isAttached(target.workload().handle());
+        boolean suspends = agentContext.isAttached(target.workload().handle()) || suspends(target.session());
         if (!draining || !suspends || IdleDecision.isBusy(useSignals.working(), useSignals.cpuPercent()))
             return Optional.empty();
         return Optional.of(new IdleVerdict.Stop(

@@ -29,6 +29,7 @@ import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
+import org.carrel.domain.session.Workspace;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.session.kind.KindDriver.Probe;
@@ -152,8 +153,8 @@ final class SessionRecordFormat {
 
     private static void put(ObjectNode tree, End end) {
         switch (end) {
-            case End.Stopped(var by) -> tree.put("is", "stopped").put("text", by);
-            case End.Idle(var reason) -> tree.put("is", "idle").put("text", reason);
+            case End.Stopped(var by, var _) -> tree.put("is", "stopped").put("text", by);
+            case End.Idle(var reason, var _) -> tree.put("is", "idle").put("text", reason);
             case End.Exited(var status, var lines, var cause) -> {
                 lines(tree.put("is", "exited").put("status", status), lines);
                 if (!cause.isEmpty()) tree.put("text", cause);
@@ -162,6 +163,9 @@ final class SessionRecordFormat {
                 lines(tree.put("is", "failed").put("text", cause), lines);
             case End.Lost(var how) -> tree.put("is", "lost").put("text", how);
         }
+        end.workspace()
+                .ifPresent(it ->
+                        tree.putObject("workspace").put("saved", it.saved()).put("bytes", it.bytes()));
     }
 
     private static void lines(ObjectNode tree, List<String> lines) {
@@ -255,9 +259,14 @@ final class SessionRecordFormat {
         String text = tree.path("text").asText();
         List<String> lines = strings(tree.path("lines"));
         String is = tree.path("is").asText();
+        Optional<Workspace> workspace = optional(
+                tree,
+                "workspace",
+                it -> new Workspace(
+                        it.path("saved").asBoolean(), it.path("bytes").asLong()));
         return switch (is) {
-            case "stopped" -> new End.Stopped(text);
-            case "idle" -> new End.Idle(text);
+            case "stopped" -> new End.Stopped(text, workspace);
+            case "idle" -> new End.Idle(text, workspace);
             case "exited" -> new End.Exited(tree.path("status").asInt(), lines, text);
             case "failed" -> new End.Failed(text, lines);
             case "lost" -> new End.Lost(text);

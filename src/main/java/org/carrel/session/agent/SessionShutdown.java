@@ -37,6 +37,9 @@ record SessionShutdown(AgentContext agentContext) {
     private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration MAX_STEP_TIMEOUT = Duration.ofSeconds(30);
+    /// How long a session that suspends may take to start saving. R reacts only when a call into native code returns.
+    /// The user cannot start the next session in the meantime, so a hung R must not be awaited for long.
+    private static final Duration INTERRUPT_TIMEOUT = Duration.ofMinutes(2);
     /// The maximum time for a session to save its state. Saving many gigabytes takes minutes.
     private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(10);
 
@@ -63,46 +66,65 @@ record SessionShutdown(AgentContext agentContext) {
         Optional<SessionRuntime> sessionRuntime = agentContext.runtimeOf(session.id());
         if (force && sessionRuntime.filter(SessionRuntime::isAwaitingStop).isPresent()) return;
         if (session.state() instanceof Draining draining) agentContext.recordStop(session.id(), draining.because());
-        boolean ended = agentContext.isAttached(workload.handle()) && sessionRuntime.isPresent()
+        Exit exit = agentContext.isAttached(workload.handle()) && sessionRuntime.isPresent()
                 ? stopAttached(session.id(), workload, sessionRuntime.get())
                 : stopWorkload(session.id(), workload, sessionRuntime, force);
-        if (ended) agentContext.send(new NodeEvent.Gone(session.id(), new End.Stopped("carrel")));
+        if (exit == Exit.STILL_RUNNING) return;
+        End end = session.state() instanceof Draining draining && sessionRuntime.isPresent()
+                ? agentContext
+                        .suspensions()
+                        .withResult(draining.because(), sessionRuntime.get().record(), exit == Exit.KILLED)
+                : new End.Stopped("carrel");
+        agentContext.send(new NodeEvent.Gone(session.id(), end));
     }
 
-    private boolean stopWorkload(
-            SessionId id, Workload workload, Optional<SessionRuntime> sessionRuntime, boolean force)
+    private enum Exit {
+        GRACEFUL,
+        KILLED,
+        STILL_RUNNING
+    }
+
+    private Exit stopWorkload(SessionId id, Workload workload, Optional<SessionRuntime> sessionRuntime, boolean force)
             throws InterruptedException {
         if (!force
                 && sessionRuntime.isPresent()
                 && !isQueued(workload.handle(), sessionRuntime.get().record())) {
-            for (StopStep step : steps(sessionRuntime.get().record())) {
+            SessionRecord record = sessionRuntime.get().record();
+            List<StopStep> steps = steps(record);
+            for (StopStep step : steps) {
                 OptionalLong targetPid = pid(workload.handle());
-                runStep(step, workload, sessionRuntime.get().record());
-                if (awaitGracefulExit(step.timeout(), workload.handle(), targetPid, sessionRuntime.get())) return true;
+                runStep(step, workload, record);
+                Duration timeout = step.equals(steps.getLast())
+                                && agentContext.suspensions().savesOnStop(record)
+                        ? INTERRUPT_TIMEOUT
+                        : limited(step.timeout());
+                if (awaitGracefulExit(timeout, workload.handle(), targetPid, sessionRuntime.get()))
+                    return Exit.GRACEFUL;
             }
         }
-        if (isAlive(workload.handle())) {
-            signal(workload.handle(), Signal.KILL);
-            if (!awaitExit(KILL_TIMEOUT, workload.handle())) {
-                log.error("could not kill session session={} handle={}", id, workload.handle());
-                return false;
-            }
-        }
-        return true;
+        if (!isAlive(workload.handle())) return Exit.GRACEFUL;
+        signal(workload.handle(), Signal.KILL);
+        if (awaitExit(KILL_TIMEOUT, workload.handle())) return Exit.KILLED;
+        log.error("could not kill session session={} handle={}", id, workload.handle());
+        return Exit.STILL_RUNNING;
+    }
+
+    private static Duration limited(Duration timeout) {
+        return timeout.compareTo(MAX_STEP_TIMEOUT) < 0 ? timeout : MAX_STEP_TIMEOUT;
     }
 
     /// Stops a session inside an attached server, such as RStudio Server. The server keeps running, and a request
     /// that is still in flight makes it restart the session. This method therefore stops the session repeatedly, up
     /// to `MAX_STOP_ATTEMPTS` times.
-    private boolean stopAttached(SessionId id, Workload workload, SessionRuntime sessionRuntime)
+    private Exit stopAttached(SessionId id, Workload workload, SessionRuntime sessionRuntime)
             throws InterruptedException {
         for (int round = 1; round <= MAX_STOP_ATTEMPTS; round++) {
-            if (!stopWorkload(id, workload, Optional.of(sessionRuntime), false)) return false;
-            if (!resumesAfterStop(workload.handle(), sessionRuntime)) return true;
+            Exit exit = stopWorkload(id, workload, Optional.of(sessionRuntime), false);
+            if (exit == Exit.STILL_RUNNING || !resumesAfterStop(workload.handle(), sessionRuntime)) return exit;
             log.info("a session resumed while Carrel was stopping it session={} attempt={}", id, round);
         }
         log.warn("gave up stopping a session, because something outside Carrel keeps resuming it session={}", id);
-        return true;
+        return Exit.GRACEFUL;
     }
 
     /// Waits for the session's process to exit gracefully. While the process is saving its state, the wait extends
@@ -113,7 +135,7 @@ record SessionShutdown(AgentContext agentContext) {
             Duration timeout, Handle handle, OptionalLong targetPid, SessionRuntime sessionRuntime)
             throws InterruptedException {
         long startNanos = System.nanoTime();
-        long minWaitNanos = (timeout.compareTo(MAX_STEP_TIMEOUT) < 0 ? timeout : MAX_STEP_TIMEOUT).toNanos();
+        long minWaitNanos = timeout.toNanos();
         while (isAlive(handle) && pid(handle).equals(targetPid)) {
             sessionRuntime.markAwaitingStop();
             long waited = System.nanoTime() - startNanos;
@@ -250,7 +272,7 @@ record SessionShutdown(AgentContext agentContext) {
                         e.toString());
             }
         });
-        if (!asking.join(timeout.compareTo(MAX_STEP_TIMEOUT) < 0 ? timeout : MAX_STEP_TIMEOUT)) asking.interrupt();
+        if (!asking.join(limited(timeout))) asking.interrupt();
     }
 
     private void signal(Handle handle, Signal signal) {
@@ -264,7 +286,7 @@ record SessionShutdown(AgentContext agentContext) {
 
     private boolean awaitExit(Duration timeout, Handle handle) throws InterruptedException {
         long startNanos = System.nanoTime();
-        long maxWaitNanos = (timeout.compareTo(MAX_STEP_TIMEOUT) < 0 ? timeout : MAX_STEP_TIMEOUT).toNanos();
+        long maxWaitNanos = timeout.toNanos();
         while (isAlive(handle)) {
             long waited = System.nanoTime() - startNanos;
             if (waited > maxWaitNanos) return false;

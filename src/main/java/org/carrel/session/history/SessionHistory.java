@@ -33,6 +33,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.domain.session.Workspace;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
@@ -176,7 +177,8 @@ public final class SessionHistory implements AutoCloseable {
             @Nullable Map<String, String> choices,
             @Nullable String account,
             @Nullable String publishedApp,
-            @Nullable String release) {
+            @Nullable String release,
+            @Nullable Workspace workspace) {
         static Line of(Session past) {
             Ended ended = (Ended) past.state();
             EndParts end = EndParts.of(ended.end());
@@ -199,7 +201,8 @@ public final class SessionHistory implements AutoCloseable {
                     past.chosen().options(),
                     past.account().map(AccountId::value).orElse(null),
                     past.publishedApp().orElse(null),
-                    past.release().orElse(null));
+                    past.release().orElse(null),
+                    ended.end().workspace().orElse(null));
         }
 
         private static String truncate(String text) {
@@ -214,7 +217,7 @@ public final class SessionHistory implements AutoCloseable {
                     Resources.NONE,
                     new NodeName(node),
                     since,
-                    new Ended(end.end(), ended),
+                    new Ended(end.end().with(Optional.ofNullable(workspace)), ended),
                     Sharing.NONE,
                     choices == null ? Selection.NONE : new Selection(choices),
                     List.of(),

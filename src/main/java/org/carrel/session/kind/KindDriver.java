@@ -19,6 +19,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
+import org.carrel.domain.session.Workspace;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
@@ -46,6 +47,14 @@ public interface KindDriver {
     /// app's storage.
     default boolean keepsFiles(App app) {
         return app.storage().isPresent() || app.where().files().orElse(traits().contains(KindTrait.KEEPS_FILES));
+    }
+
+    /// Returns whether the app's sessions resume their workspace. Without the user's home, a container or a job has no
+    /// lasting place for a workspace.
+    default boolean keepsWorkspace(App app) {
+        return traits().contains(KindTrait.SUSPENDS)
+                && app.storage().isEmpty()
+                && (keepsFiles(app) || AppLocation.usesLocalPrograms(app));
     }
 
     default ProxyRules rules() {
@@ -105,6 +114,12 @@ public interface KindDriver {
     /// Returns whether the app is saving its state before it exits. Such an app is given time to finish.
     default boolean isSaving(RunningSession served, StateFiles files) throws IOException {
         return false;
+    }
+
+    /// Returns what a suspended session has reported about its workspace. The report is in the log, because the log is
+    /// all that remains of a pod or a job.
+    default Optional<Workspace> savedWorkspace(List<String> lastLogLines) {
+        return Optional.empty();
     }
 
     /// Returns the steps for stopping a session gracefully, mildest first. SIGKILL always follows the last step.

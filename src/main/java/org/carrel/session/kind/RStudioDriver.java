@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,10 +24,12 @@ import org.carrel.domain.kind.ProxyRules.Polls;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SignOn;
+import org.carrel.domain.session.Workspace;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.WorkspaceScript;
 
 /// Runs the open-source RStudio Server in one of two modes:
 ///
@@ -118,6 +121,7 @@ public final class RStudioDriver implements KindDriver {
         return Set.of(
                 KindTrait.NEEDS_ACCOUNT,
                 KindTrait.ATTACHES,
+                KindTrait.SUSPENDS,
                 KindTrait.KEEPS_FILES,
                 KindTrait.FITS_IN_CONTAINERS,
                 KindTrait.SKIPS_HEALTH_CHECK);
@@ -144,8 +148,11 @@ public final class RStudioDriver implements KindDriver {
 
     @Override
     public Plan plan(App app, Site site) {
-        if (app.attachment().isPresent()) return new Plan(List.of(), Map.of(), "", Map.of(), List.of(), FIRST_PAGE);
-        return PerSessionRserver.plan(app, site, rserver(app), FIRST_PAGE, usesCarrelsAccount(app));
+        Map<String, String> variables = new HashMap<>();
+        if (app.choices().made().fresh()) variables.put(WorkspaceScript.FRESH_VARIABLE, "1");
+        if (!keepsWorkspace(app)) variables.put("CARREL_TEMPORARY_HOME", "1");
+        if (app.attachment().isPresent()) return new Plan(List.of(), variables, "", Map.of(), List.of(), FIRST_PAGE);
+        return PerSessionRserver.plan(app.with(variables), site, rserver(app), FIRST_PAGE, usesCarrelsAccount(app));
     }
 
     /// Returns whether a launched server runs under the same account as Carrel.
@@ -301,6 +308,11 @@ public final class RStudioDriver implements KindDriver {
     @Override
     public boolean isSaving(RunningSession served, StateFiles files) throws IOException {
         return !isAttached(served) && PerSessionRserver.isSaving(files);
+    }
+
+    @Override
+    public Optional<Workspace> savedWorkspace(List<String> lastLogLines) {
+        return WorkspaceScript.parseReport(lastLogLines);
     }
 
     private static boolean isAttached(RunningSession served) {

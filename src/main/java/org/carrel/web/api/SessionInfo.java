@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pageError the latest error that ended one browser page while the session kept running
 /// @param queue in the state `starting`, present while the session waits for Kubernetes or Slurm to run it
 /// @param outOfMemory present if the kernel has killed one of the session's processes for lack of memory
+/// @param workspace present if the session saves its workspace when it is stopped
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SessionInfo(
         String id,
@@ -70,7 +71,8 @@ public record SessionInfo(
         @Nullable Boolean failed,
         @Nullable PageErrorInfo pageError,
         @Nullable QueueInfo queue,
-        @Nullable OutOfMemoryInfo outOfMemory) {
+        @Nullable OutOfMemoryInfo outOfMemory,
+        @Nullable WorkspaceInfo workspace) {
     /// @param message the error message; present only for callers who may read the session's log
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record PageErrorInfo(Instant at, @Nullable String message) {}

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param choices the selected option for each choice, such as `{"size": "large"}`; an omitted choice gets its first
 ///     option
 /// @param elsewhere true to start without waiting for unreachable nodes that may already run the session
+/// @param fresh true to delete the workspace that an earlier session with this name has saved
 public record StartRequest(
         @Nullable String app,
         @Nullable String name,
@@ -19,9 +20,10 @@ public record StartRequest(
         @Nullable Boolean queue,
         @Nullable String ticket,
         @Nullable Boolean elsewhere,
-        @Nullable Map<String, String> choices) {
+        @Nullable Map<String, String> choices,
+        @Nullable Boolean fresh) {
     /// Returns a request to start a session on any node, without queuing.
     public static StartRequest of(String app, @Nullable String name) {
-        return new StartRequest(app, name, null, null, null, null, null);
+        return new StartRequest(app, name, null, null, null, null, null, null);
     }
 }

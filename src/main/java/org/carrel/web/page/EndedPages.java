@@ -10,6 +10,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Principal;
 import org.carrel.web.page.PageFacts.EndedFacts;
+import org.carrel.web.rest.SessionMapper;
 
 /// Builds the page that explains why a session has ended.
 record EndedPages(PageResponses responses, PortalLinks links, SessionLookup lookup) {
@@ -43,7 +44,8 @@ record EndedPages(PageResponses responses, PortalLinks links, SessionLookup look
                 lookup.appOwners(session),
                 startUrl,
                 portal + "/",
-                session.owner().value());
+                session.owner().value(),
+                SessionMapper.workspace(end).orElse(null));
         return responses.writer().statusPage(request.head(), 410, facts, web);
     }
 }

@@ -9,6 +9,7 @@ import org.carrel.web.api.Me;
 import org.carrel.web.api.OutOfMemoryInfo;
 import org.carrel.web.api.SharingInfo;
 import org.carrel.web.api.WaitInfo;
+import org.carrel.web.api.WorkspaceInfo;
 import org.jspecify.annotations.Nullable;
 
 /// The data that is embedded in a page as JSON, in `<script type="application/json" id="facts">{{facts}}</script>`.
@@ -170,7 +171,8 @@ public interface PageFacts {
             @Nullable List<String> appOwners,
             String startUrl,
             String portalUrl,
-            String reader)
+            String reader,
+            @Nullable WorkspaceInfo workspace)
             implements PageFacts {
         @Override
         public String page() {
@@ -396,5 +398,6 @@ public interface PageFacts {
             @Nullable String version,
             Map<String, String> names,
             boolean onEngine,
-            @Nullable OutOfMemoryInfo outOfMemory) {}
+            @Nullable OutOfMemoryInfo outOfMemory,
+            @Nullable WorkspaceInfo workspace) {}
 }

@@ -162,7 +162,8 @@ record SessionUnavailablePages(
                 null,
                 portal + "/",
                 portal + "/",
-                "");
+                "",
+                null);
         return responses.writer().statusPage(request.head(), 410, facts, staticBasePath(destination));
     }
 

@@ -82,7 +82,8 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                 session.memoryKill()
                         .filter(_ -> own || participant.isPresent())
                         .map(OutOfMemoryInfo::of)
-                        .orElse(null));
+                        .orElse(null),
+                SessionMapper.workspace(session, view).orElse(null));
     }
 
     private List<String> roles(Session session, RequestHead head) {

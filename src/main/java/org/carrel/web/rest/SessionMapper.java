@@ -33,6 +33,7 @@ import org.carrel.web.api.OutOfMemoryInfo;
 import org.carrel.web.api.ProgressInfo;
 import org.carrel.web.api.QueueInfo;
 import org.carrel.web.api.SessionInfo;
+import org.carrel.web.api.WorkspaceInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Converts sessions into their REST representation.
@@ -105,7 +106,8 @@ public record SessionMapper(
                         .map(error -> new SessionInfo.PageErrorInfo(
                                 error.last(), mayReadLog(session, viewer) ? error.message() : null))),
                 orNull(session.state().queue().map(SessionMapper::toInfo)),
-                orNull(session.memoryKill().map(OutOfMemoryInfo::of)));
+                orNull(session.memoryKill().map(OutOfMemoryInfo::of)),
+                orNull(workspace(session, view)));
     }
 
     /// Returns whether the session or one of its pages ended with an error.
@@ -164,6 +166,19 @@ public record SessionMapper(
 
     public static Optional<String> reason(Session session, Optional<IdleVerdict> verdict) {
         return endOf(session).map(End::sentence).or(() -> verdict.map(IdleVerdict::reason));
+    }
+
+    public static Optional<WorkspaceInfo> workspace(Session session, View view) {
+        if (!isRunning(session)) return endOf(session).flatMap(SessionMapper::workspace);
+        return view.sample(session.id()).flatMap(sample -> switch (sample.stopEffect()) {
+            case LOSES -> Optional.empty();
+            case SAVES -> Optional.of(WorkspaceInfo.OPEN);
+            case MAY_LOSE -> Optional.of(WorkspaceInfo.AT_RISK);
+        });
+    }
+
+    public static Optional<WorkspaceInfo> workspace(End end) {
+        return end.workspace().map(it -> it.saved() ? new WorkspaceInfo("saved", it.bytes()) : WorkspaceInfo.LOST);
     }
 
     public static String verdictName(IdleVerdict verdict) {

@@ -213,6 +213,13 @@ public record SessionResources(
         Answer.Whole answer = switch (result) {
             case StartResult.Granted(var session) ->
                 ApiCall.json(201, info(session, apiCall)).with("Location", ApiProtocol.SESSIONS + "/" + session.id());
+            case StartResult.Existing _
+            when request.selection().fresh() ->
+                ProblemResponses.withCode(
+                        apiCall.head(),
+                        409,
+                        "impossible",
+                        "the session is still running; stop it before you start fresh");
             case StartResult.Existing(var session) -> ApiCall.json(200, info(session, apiCall));
             case StartResult.Full(var shortage, var wait) ->
                 ProblemResponses.retry(apiCall.head(), 503, "full", shortage, wait);
@@ -255,7 +262,8 @@ public record SessionResources(
         Selection selection = appCatalog
                 .find(key.app())
                 .map(entry -> new SelectionParser(starts.choices()).parse(apiCall, entry.app(), body.choices()))
-                .orElse(Selection.NONE);
+                .orElse(Selection.NONE)
+                .withFresh(Boolean.TRUE.equals(body.fresh()));
         try {
             return new SessionRequest(
                     key,

@@ -231,13 +231,28 @@ class PlacementMessagesTest {
     void a_node_of_an_earlier_version_gets_no_session_with_selected_options() {
         NodeLoad load = new NodeLoad(new Capacity(new Resources(8000, 1L << 34), 20, 2), new Resources(1, 2), 3, 1, 1);
         PlacementMessages.Answer older = new PlacementMessages.Report(
-                PlacementMessages.LoadJson.of(load), 4, false, null, null, false, true, 0, false, false, null, null);
+                PlacementMessages.LoadJson.of(load),
+                4,
+                false,
+                null,
+                null,
+                false,
+                true,
+                0,
+                false,
+                false,
+                null,
+                null,
+                null);
         List<PlacementCall> looks =
                 calls().filter(PlacementCall.Query.class::isInstance).toList();
         assertThat(looks)
                 .extracting(
                         look -> problem(PlacementMessages.reply(look, older)).isPresent())
                 .containsExactly(false, true);
+        PlacementCall fresh = new PlacementCall.Query(
+                ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE.withFresh(true));
+        assertThat(problem(PlacementMessages.reply(fresh, older))).isPresent();
     }
 
     private static Optional<String> problem(PlacementReply reply) {

@@ -12,6 +12,7 @@ import org.carrel.cluster.rpc.NodeMessages.SampleJson;
 import org.carrel.cluster.view.Sample;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.StopEffect;
 import org.junit.jupiter.api.Test;
 
 class RemoteSamplesTest {
@@ -43,6 +44,15 @@ class RemoteSamplesTest {
     }
 
     @Test
+    void other_nodes_learn_what_a_stop_would_do_to_the_workspace() {
+        for (StopEffect effect : StopEffect.values()) {
+            Sample sent = sample(1, new IdleVerdict.Stop("x")).with(effect);
+            assertThat(transfer(Map.of(ID, sent), Map.of()).get(ID).stopEffect())
+                    .isEqualTo(effect);
+        }
+    }
+
+    @Test
     void ignores_samples_of_sessions_that_the_sender_does_not_own() {
         Sample one = sample(1, new IdleVerdict.Stop("x"));
         assertThat(transfer(Map.of(FOREIGN, one), Map.of())).isEmpty();
@@ -60,7 +70,7 @@ class RemoteSamplesTest {
         Map<SessionId, Sample> known = Map.of();
         for (int i = 0; i < 100; i++) known = transfer(Map.of(ID, sample(i, new IdleVerdict.Stop("x"))), known);
         assertThat(known.get(ID).cpuHistory()).hasSize(60).endsWith(98.0, 99.0);
-        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null);
+        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of(ID.value(), odd), Map.of(), Set.of(ID)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of("../etc", odd), Map.of(), Set.of(ID)))

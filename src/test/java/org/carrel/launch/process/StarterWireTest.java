@@ -86,6 +86,7 @@ class StarterWireTest {
             new Request.Erase(HELD),
             new Request.BringBack(HELD, ADA, ACCOUNT, "from n1"),
             new Request.RSessions(),
+            new Request.RunWorkspaceScript(1001, true),
             new Request.LocateRSessions(),
             new Request.MeasureRSession(R),
             new Request.SignalRSession(Signal.USR2, R),
@@ -118,6 +119,7 @@ class StarterWireTest {
             new Response.Packed(List.of("locked: Cannot open: Permission denied")),
             new Response.FoundHomes(List.of(ADA)),
             new Response.FoundRSessions(List.of()),
+            new Response.WorkspaceReport("saved"),
             new Response.FoundRSessions(List.of(R, R)),
             new Response.FoundLocations(
                     List.of(new RSession.Location(R, "/home/ada/w\u00f6rk", "/usr/lib/rstudio-server/bin/rsession"))),

@@ -27,6 +27,7 @@ import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.MemoryCounters;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.Workspace;
 import org.carrel.launch.AppImages;
 import org.carrel.launch.AttachedServer;
 import org.carrel.launch.LaunchException;
@@ -269,6 +270,11 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
         if (!attaches()) return LocalLauncher.super.locate(id, app, type);
         Endpoint server = app.attachment().orElseThrow().server();
         return new Location(directory(id).toString(), server, server);
+    }
+
+    @Override
+    public Optional<Workspace> savedWorkspace(Handle handle) {
+        return Optional.empty();
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,6 +157,27 @@ class PerSessionRserverTest {
                     .as("what it held")
                     .isEqualTo("big");
             assertThat(isAlive(pids.get(2))).isTrue();
+            assertThat(agent.stopAll(new End.Stopped("ada"), Duration.ofSeconds(40)))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void only_the_first_app_resumes_the_state_that_all_apps_shared_in_0_10_0() throws Exception {
+        RStudioServerDouble.assumeDouble();
+        try (Agent agent = bench.open()) {
+            SessionId id = start(agent, SessionKey.DEFAULT_NAME);
+            page(agent, id).type("x <- \"kept\"");
+            agent.stop(id, new End.Stopped("ada"));
+            AgentFixture.await(agent, id, "ended");
+            Path share = bench.launcher.home(new UserId("ada")).resolve(".local/share");
+            Files.move(share.resolve("rstudio-apps/rstudio/rstudio"), share.resolve("rstudio"));
+
+            assertThat(page(agent, start(agent, SessionKey.DEFAULT_NAME)).value("x"))
+                    .isEqualTo("kept");
+            assertThat(page(agent, start(agent, "older", SessionKey.DEFAULT_NAME))
+                            .value("exists(\"x\")"))
+                    .isEqualTo("FALSE");
             assertThat(agent.stopAll(new End.Stopped("ada"), Duration.ofSeconds(40)))
                     .isZero();
         }

@@ -11,9 +11,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.cluster.view.Sample;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.session.StopEffect;
+import org.carrel.domain.session.Workspace;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.kind.RStudioCookieKeys;
 import org.carrel.session.kind.RStudioDriver;
@@ -131,6 +134,7 @@ class RStudioSuspensionTest {
         long pid = Long.parseLong(page.value("Sys.getpid()"));
         page.type("Sys.sleep(600)");
         awaitBusy(true);
+        assertThat(agent.current().sample(id).map(Sample::stopEffect)).contains(StopEffect.MAY_LOSE);
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
         awaitBusy(false);
         PerSessionRserverTest.page(agent, id);
@@ -184,6 +188,36 @@ class RStudioSuspensionTest {
                 Files.createDirectories(directory.resolve("etc/rstudio")).resolve("session-rpc-key"));
         configure(Map.of("XDG_CONFIG_DIRS", directory + "/etc"));
         assertThat(variable(start(), "XDG_CONFIG_DIRS")).isEqualTo(directory + "/etc");
+    }
+
+    @Test
+    void a_drain_suspends_an_idle_session_and_the_result_survives_a_restart() throws Exception {
+        start().value("\"started\"");
+        agent.drain(true);
+        End end = awaitEnd();
+        assertThat(end.sentence()).contains("drained", "will restore");
+        assertThat(end.workspace()).contains(new Workspace(true, Files.size(saved().resolve("environment"))));
+        agent.close();
+        agent = bench.open();
+        assertThat(awaitEnd()).isEqualTo(end);
+    }
+
+    @Test
+    void a_failed_save_is_reported_although_an_earlier_workspace_exists() throws Exception {
+        start();
+        keepAndStop("earlier");
+        start().value("x");
+        // Like a full disk, this lets R rewrite its small files but not add a new one.
+        Files.setAttribute(saved(), "unix:mode", 0555);
+        assertThat(keepAndStop("later").workspace()).contains(Workspace.LOST);
+    }
+
+    @Test
+    void an_r_that_has_died_saves_nothing() throws Exception {
+        ProcessHandle.of(Long.parseLong(start().value("Sys.getpid()")))
+                .orElseThrow()
+                .destroyForcibly();
+        assertThat(stop().workspace()).contains(Workspace.LOST);
     }
 
     private void configure(Map<String, String> variables, String... options) throws Exception {

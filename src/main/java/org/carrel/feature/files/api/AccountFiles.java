@@ -69,7 +69,8 @@ public interface AccountFiles {
     /// Deletes an entry and everything below it.
     void delete(AccountId account, HomePath path) throws IOException, InterruptedException;
 
-    /// Measures a folder. The result for a whole home is also reported to the [WriteLimits].
+    /// Measures a folder. The result for a whole home is also reported to the [WriteLimits], and leaves out
+    /// the saved workspaces that they allow.
     Usage measure(AccountId account, HomePath folder) throws IOException, InterruptedException;
 
     /// Returns the versions on all reachable nodes, newest first. Equal versions of a file are listed once.

@@ -19,6 +19,11 @@ public interface WriteLimits {
         return Long.MAX_VALUE;
     }
 
+    /// Returns how many bytes of saved workspaces do not count toward the account's quota.
+    default long workspaceAllowanceBytes(AccountId account) {
+        return 0;
+    }
+
     /// Reports that files were written or deleted.
     /// @param addedBytes the maximum by which the home has grown; 0 after a deletion
     default void changed(AccountId account, long addedBytes) {}

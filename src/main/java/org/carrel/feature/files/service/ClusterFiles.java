@@ -210,7 +210,11 @@ public final class ClusterFiles implements AccountFiles {
         try (WorkerConnection worker = router().open(account, Access.MEASURE)) {
             List<FileEntry> largest = new ArrayList<>();
             Frame result = collect(worker, largest, "measure", folder);
-            usage = new AccountFiles.Usage(result.count(0), result.count(1) == 1, largest);
+            // Carrel 0.10.0 does not report the size of saved workspaces.
+            long workspaces = folder.isRoot() && result.hasField(2) ? result.count(2) : 0;
+            long exempt =
+                    workspaces == 0 ? 0 : Math.min(workspaces, limits.get().workspaceAllowanceBytes(account));
+            usage = new AccountFiles.Usage(Math.max(0, result.count(0) - exempt), result.count(1) == 1, largest);
         } catch (FileFailure failure) {
             ignoreMissingHome(failure, folder, FileSource.HOME);
         }

@@ -112,8 +112,16 @@ record Frame(int type, byte[] payload) {
         }
     }
 
+    boolean hasField(int index) {
+        return index < fields().length;
+    }
+
+    private String[] fields() {
+        return new String(payload, StandardCharsets.ISO_8859_1).split("\0", -1);
+    }
+
     private String field(int index) throws FileFailure {
-        String[] fields = new String(payload, StandardCharsets.ISO_8859_1).split("\0", -1);
+        String[] fields = fields();
         if (index >= fields.length) throw invalid();
         return fields[index];
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.identity.Accounts;
@@ -13,6 +14,8 @@ import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,10 @@ public final class DiskUseService {
 
     Optional<Long> limitOf(UserId user) {
         return limits.get().of(user, users.groupsOf(user));
+    }
+
+    Principal principalOf(UserId user) {
+        return new Principal(user, users.groupsOf(user), Set.of(Scope.USE));
     }
 
     Optional<DiskUseRecord.Size> sizeOf(UserId user) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.Threads;
 import org.carrel.domain.user.AccountId;
@@ -31,16 +32,23 @@ public final class UploadLimits implements WriteLimits {
     private final Accounts accounts;
     private final HomeMeter meter;
     private final InstantSource time;
+    private final ToLongFunction<UserId> workspaceAllowance;
     private final Map<AccountId, DiskUseRecord.Size> estimates = new ConcurrentHashMap<>();
 
     /// The homes that have a refresh pending, each with its number of changes.
     private final Map<UserId, Long> changes = new ConcurrentHashMap<>();
 
-    public UploadLimits(DiskUseService use, Accounts accounts, HomeMeter meter, InstantSource time) {
+    public UploadLimits(
+            DiskUseService use,
+            Accounts accounts,
+            HomeMeter meter,
+            InstantSource time,
+            ToLongFunction<UserId> workspaceAllowance) {
         this.use = use;
         this.accounts = accounts;
         this.meter = meter;
         this.time = time;
+        this.workspaceAllowance = workspaceAllowance;
     }
 
     @Override
@@ -67,6 +75,14 @@ public final class UploadLimits implements WriteLimits {
             estimates.put(account, estimate);
         }
         return Math.max(0, limit.get() - estimate.bytes());
+    }
+
+    @Override
+    public long workspaceAllowanceBytes(AccountId account) {
+        return accounts.nameOf(account)
+                .filter(user -> use.limitOf(user).isPresent())
+                .map(workspaceAllowance::applyAsLong)
+                .orElse(0L);
     }
 
     @Override

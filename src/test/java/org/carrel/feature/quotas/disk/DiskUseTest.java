@@ -97,7 +97,7 @@ class DiskUseTest {
                 new DiskUseService(Stores.inMemory(time), () -> limits, Accounts.BY_NAME, _ -> Optional.empty(), time);
         AtomicLong onDisk = new AtomicLong(10 << 20);
         UploadLimits uploads = new UploadLimits(
-                use, Accounts.BY_NAME, _ -> new AccountFiles.Usage(onDisk.get(), true, List.of()), time);
+                use, Accounts.BY_NAME, _ -> new AccountFiles.Usage(onDisk.get(), true, List.of()), time, _ -> 0);
         AccountId ada = Accounts.BY_NAME.idOf(ADA);
         assertThat(uploads.remainingBytes(ada)).isEqualTo(90 << 20);
         uploads.changed(ada, 30 << 20);
