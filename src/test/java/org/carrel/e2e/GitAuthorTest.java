@@ -37,7 +37,7 @@ class GitAuthorTest {
                 return !id[0].isEmpty();
             });
             gateway.awaitState("zoe", id[0], "ended");
-            assertThat(gateway.send("zoe", "GET", "/api/v1/sessions/" + id[0] + "/log", "")
+            assertThat(gateway.send("zoe", "GET", "/api/v1/sessions/" + id[0] + "/logs", "")
                             .body())
                     .contains("Zoë Müller <zoe@uni.example>");
         }

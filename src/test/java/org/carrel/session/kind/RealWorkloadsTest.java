@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.domain.app.App;
+import org.carrel.domain.app.Container;
+import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
@@ -262,6 +264,29 @@ class RealWorkloadsTest {
         assertThat(post("/s/" + id + "/api/terminals", "{}")).startsWith("HTTP/1.1 200");
         Await.until("bash has read its profile", () -> Files.exists(home.resolve("opened")));
         assertThat(home.resolve("opened")).hasContent(home.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"image", "source", "workspace"})
+    @Needs(Needs.Thing.JUPYTER)
+    void jupyter_saves_in_a_writable_app_directory_only_if_that_is_kept(
+            String type, @TempDir(factory = OnRootFileSystem.class) Path files) throws Exception {
+        Path home = Files.createDirectory(temporary.resolve("home"));
+        JupyterDriver driver = new JupyterDriver();
+        App app = KindContract.app(driver, Optional.of(files.toString()), List.of())
+                .with(Map.of("HOME", home.toString()));
+        start(
+                driver,
+                switch (type) {
+                    case "image" -> app.withLaunching(app.launching().withContainer(new Container("lab")));
+                    case "source" ->
+                        app.withSource(new Source(
+                                "/a.git", "", List.of(), "", Optional.of(new Source.Branch("main", Optional.empty()))));
+                    default -> app;
+                });
+        post("/s/" + id + "/api/contents", "{\"ext\":\".txt\"}");
+        assertThat((type.equals("workspace") ? files : home).resolve("untitled.txt"))
+                .exists();
     }
 
     @Test

@@ -26,7 +26,7 @@ class SessionPackagesTest {
     """;
     private final KindDriver driver = new JupyterDriver();
 
-    @TempDir
+    @TempDir(factory = OnRootFileSystem.class)
     private Path directory;
 
     private List<String> run(String script, Map<String, String> variables) throws Exception {
