@@ -6,7 +6,7 @@ Summary: Multi-user server for Shiny, Jupyter and RStudio sessions
 License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0
 AutoReqProv: no
 Requires: glibc >= %{glibc}, ca-certificates, util-linux, shadow-utils
-Recommends: rsync
+Recommends: nftables, rsync
 Suggests: python3
 
 # the same commit makes the same bytes

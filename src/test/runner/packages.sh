@@ -18,6 +18,7 @@ default|git|have git|apps from Git repositories
 default|perl|test -x /usr/bin/perl|the relay for apps that listen on a TCP port
 default|procps|have ps|process listings
 default|iproute2|have ip|network namespaces
+default|nftables|test -x /usr/sbin/nft|private loopback ports
 default|shellcheck|have shellcheck|linting shell scripts
 default|rpm|have rpmbuild|building the .rpm package
 default|nodejs|have node|linting JavaScript

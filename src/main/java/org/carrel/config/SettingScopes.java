@@ -14,6 +14,7 @@ import org.carrel.base.yaml.SettingsTree.Text;
 
 final class SettingScopes {
     private static final List<String> LOCAL = List.of(
+            "defaults",
             "listen",
             "node",
             "cluster",
@@ -21,6 +22,7 @@ final class SettingScopes {
             "sign-in.file",
             "sessions.accounts",
             "sessions.pam-service",
+            "sessions.private-ports",
             "homes.shared",
             "limits.disk-reserve",
             "apps-directory",

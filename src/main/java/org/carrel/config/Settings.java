@@ -15,6 +15,7 @@ import java.util.Set;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.cluster.trust.Role;
+import org.carrel.domain.Defaults;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.machine.AddressRange;
@@ -28,6 +29,7 @@ import org.carrel.domain.visitor.VisitorLimits;
 /// The validated content of `carrel.yaml`, with all defaults applied. See `docs/guide/config.md` for the meaning of
 /// each key.
 /// @param cluster the settings for finding other nodes, which apply only with a cluster key
+/// @param defaults the set of defaults that absent settings get
 /// @param sections the value of each feature's section; see [#of]
 public record Settings(
         Http http,
@@ -38,6 +40,7 @@ public record Settings(
         Sessions sessions,
         Operations operations,
         Catalog catalog,
+        Defaults defaults,
         Map<SettingsSection<?>, Object> sections) {
     /// The default for `upgradeDrain`, which allows time for requests such as long downloads.
     public static final Duration DEFAULT_UPGRADE_DRAIN = Duration.ofHours(1);
@@ -114,7 +117,7 @@ public record Settings(
 
     private Settings with(
             Node node, ClusterSettings cluster, Catalog catalog, Map<SettingsSection<?>, Object> sections) {
-        return new Settings(http, signIn, node, cluster, storage, sessions, operations, catalog, sections);
+        return new Settings(http, signIn, node, cluster, storage, sessions, operations, catalog, defaults, sections);
     }
 
     /// How clients reach this node.
@@ -163,8 +166,12 @@ public record Settings(
     /// The system accounts and the logs of sessions.
     /// @param accounts the mapping from users to the system accounts under which their sessions run
     /// @param sessionLogs the settings for the logs of ended sessions
+    /// @param hasPrivatePorts whether sessions are kept from connecting to the ports of other users' sessions
     public record Sessions(
-            SystemAccountMapping accounts, Optional<String> pamService, SessionLogSettings sessionLogs) {}
+            SystemAccountMapping accounts,
+            Optional<String> pamService,
+            SessionLogSettings sessionLogs,
+            boolean hasPrivatePorts) {}
 
     /// How the server process stops, logs and sends email.
     /// @param drain how long a shutdown waits for requests in flight

@@ -21,6 +21,7 @@ import org.carrel.base.yaml.SettingsReport.Severity;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.config.Configuration.Loaded;
+import org.carrel.domain.Defaults;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -87,6 +88,9 @@ public final class SettingsCheck {
 
         /// Returns the reason why sessions' memory limits cannot be enforced on this machine, if any.
         Optional<String> memoryLimitProblem();
+
+        /// Returns the reason why this machine cannot keep users' loopback ports private, if any.
+        Optional<String> privatePortsProblem();
 
         /// Returns the reason why this machine cannot replicate home directories, if any.
         Optional<String> replicationProblem();
@@ -158,6 +162,7 @@ public final class SettingsCheck {
                     .ifPresent(reason -> more.warning(
                             where, "memory limits for sessions cannot be enforced on this node: " + reason));
             checks.storageProblem().ifPresent(reason -> more.warning(where, reason));
+            PrivatePortsCheck.warnings(settings, ownApps, checks).forEach(warning -> more.warning(where, warning));
             for (String reason : checks.accountProblems(settings.sessions().accounts())) more.warning(where, reason);
             settings.sessions()
                     .pamService()
@@ -388,7 +393,7 @@ public final class SettingsCheck {
                                         .map(app -> app.id() + " (pool " + app.pool() + ")"))
                         .reduce((all, next) -> all + ", " + next)
                         .orElse("none")
-                + proxies(settings)
+                + olderDefaults(settings) + proxies(settings)
                 + groups(settings)
                 + providers(settings)
                 + schema.sections().stream()
@@ -396,6 +401,12 @@ public final class SettingsCheck {
                         .map(line -> "\n  " + line)
                         .collect(Collectors.joining())
                 + "\n  audit log: " + settings.stateDirectory().resolve("audit/audit.jsonl") + "\n";
+    }
+
+    private static String olderDefaults(Settings settings) {
+        if (settings.defaults() == Defaults.LATEST) return "";
+        return "\n  uses the defaults of version " + settings.defaults().version()
+                + "; for those of a new installation, set `defaults: " + Defaults.LATEST.version() + "`";
     }
 
     /// Describes the identity headers that each authenticating proxy must overwrite. If a proxy passes on a

@@ -30,6 +30,7 @@ final class SettingsOverrides {
     /// The dotted paths of the core settings, such as `node.name`. App settings are not listed, because their paths
     /// contain the app names from the settings file.
     private static final List<String> CORE_PATHS = List.of(
+            "defaults",
             "listen",
             "hosts",
             "public-url",
@@ -37,6 +38,7 @@ final class SettingsOverrides {
             "sessions.domain",
             "sessions.logs",
             "sessions.pam-service",
+            "sessions.private-ports",
             "sessions.syslog",
             "sign-in.file",
             "sign-in.providers",

@@ -28,6 +28,7 @@ import org.carrel.config.AppReader.InferredSettings;
 import org.carrel.config.Settings.Limits;
 import org.carrel.config.Settings.Listen;
 import org.carrel.config.Settings.LogFormat;
+import org.carrel.domain.Defaults;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.MachineApp;
@@ -87,6 +88,11 @@ public final class SettingsReader {
     /// @return the settings, which are usable only if no error was reported
     Settings read(SettingsTree.Fields tree, Path base) {
         SectionReader top = new SectionReader(tree, "", findings);
+        Path state = top.location("state-directory", base).orElse(defaultPaths.state());
+        ClusterSettings cluster = cluster(top.sectionOrEmpty("cluster"), base);
+        Defaults defaults = top.value("defaults", ValueParsers.oneOf(Defaults.versions()))
+                .map(Defaults::of)
+                .orElseGet(() -> InstallationDefaults.detect(state, cluster.key()));
         List<Listen> listen = top.list("listen", Listen::of)
                 .filter(some -> !some.isEmpty())
                 .orElse(List.of(new Listen("127.0.0.1", 8080)));
@@ -107,6 +113,7 @@ public final class SettingsReader {
         if (pamService.isPresent() && !sessions.has("accounts"))
             sessions.error(
                     "pam-service", "requires the setting `sessions.accounts`, which maps users to system accounts");
+        boolean hasPrivatePorts = sessions.flag("private-ports", defaults.isAtLeast(Defaults.V0_11));
         sessions.rejectUnknownKeys();
         warnOfSharedParent(sessions, domain, hosts);
         SectionReader signIn = top.sectionOrEmpty("sign-in");
@@ -133,13 +140,13 @@ public final class SettingsReader {
                         limits(top.sectionOrEmpty("limits"))),
                 new Settings.SignIn(users, providers),
                 node,
-                cluster(top.sectionOrEmpty("cluster"), base),
+                cluster,
                 new Settings.Storage(
                         top.file("apps-directory", base, Path.of("apps")),
-                        top.location("state-directory", base).orElse(defaultPaths.state()),
+                        state,
                         runDirectory(top, base),
                         sharedHomes(homes, base)),
-                new Settings.Sessions(accounts, pamService, sessionLogs),
+                new Settings.Sessions(accounts, pamService, sessionLogs, hasPrivatePorts),
                 new Settings.Operations(
                         top.duration("drain", Duration.ZERO, Duration.ofHours(1), Duration.ofSeconds(30)),
                         top.duration(
@@ -147,6 +154,7 @@ public final class SettingsReader {
                         top.value("log", SettingsReader::logFormat).orElse(LogFormat.PLAIN),
                         top.section("mail").flatMap(section -> MailSettings.read(section, base))),
                 catalog,
+                defaults,
                 Map.of());
         for (SettingsSection<?> section : schema.sections()) settings = section.addTo(settings, top, base);
         homes.rejectUnknownKeys();

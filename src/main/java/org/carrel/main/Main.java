@@ -52,7 +52,7 @@ public final class Main {
                 new Subcommand("up", CommandGroup.SERVER, 30, () -> new UpCommand(features, ahead, warmUp)),
                 new Subcommand("service", CommandGroup.SERVER, 40, ServiceCommand::new),
                 new Subcommand("upgrade", CommandGroup.SERVER, 50, () -> new UpgradeCommand(features)),
-                new Subcommand("init", CommandGroup.SERVER, 80, InitCommand::new),
+                new Subcommand("init", CommandGroup.SERVER, 80, () -> new InitCommand(features)),
                 new Subcommand("join", CommandGroup.SERVER, 100, () -> new JoinCommand(features)),
                 new Subcommand("accounts", CommandGroup.SERVER, 110, () -> new AccountsCommand(features)),
                 new Subcommand("storage", CommandGroup.SERVER, 115, () -> new StorageCommand(features)),

@@ -12,6 +12,7 @@ import org.carrel.auth.OidcProviders;
 import org.carrel.base.file.FileAccessProbe;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.mail.Mailer;
+import org.carrel.config.InstallationDefaults;
 import org.carrel.config.OidcSettings;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.Attachment;
@@ -58,6 +59,7 @@ public final class PrivilegedStartup implements AutoCloseable {
             throws IOException, InterruptedException {
         Optional<RootPreloader> rootSetup = ahead.isPresent() ? ahead : RootPreloader.start();
         if (rootSetup.isEmpty()) return ofOneUid(settings);
+        InstallationDefaults.record(settings);
         Directories directories = directories(settings);
         ServiceAccount account = ServiceAccount.ofThisMachine();
         StarterProcess starter = rootSetup.get().starter();
@@ -69,6 +71,7 @@ public final class PrivilegedStartup implements AutoCloseable {
     }
 
     public static PrivilegedStartup ofOneUid(Settings settings) throws IOException {
+        InstallationDefaults.record(settings);
         if (!settings.sessions().accounts().isEmpty())
             log.warn("sessions.accounts has no effect because Carrel was not started as root");
         return new PrivilegedStartup(
@@ -93,6 +96,7 @@ public final class PrivilegedStartup implements AutoCloseable {
                 .orElse(own)
                 .withAccounts(settings.sessions().accounts())
                 .withSlurm(settings.node().engine().equals(Optional.of("slurm")))
+                .withPrivatePorts(settings.sessions().hasPrivatePorts())
                 .withPamService(settings.sessions().pamService());
     }
 

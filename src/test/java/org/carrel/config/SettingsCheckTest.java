@@ -54,6 +54,11 @@ class SettingsCheckTest {
                     }
 
                     @Override
+                    public Optional<String> privatePortsProblem() {
+                        return Optional.empty();
+                    }
+
+                    @Override
                     public Optional<String> startProblem(App app) {
                         return app.kind().value().equals("shiny")
                                 ? Optional.of("R is not installed")
@@ -122,6 +127,14 @@ class SettingsCheckTest {
 
     private String text(Outcome outcome) {
         return outcome.text().replace(directory + "/", "");
+    }
+
+    @Test
+    void it_says_where_ports_are_not_private() throws Exception {
+        Files.writeString(directory.resolve("users"), "");
+        assertThat(text(check("defaults: 0.10\n")))
+                .contains("not private on this node", "`sessions.private-ports: true`", "defaults of version 0.10");
+        assertThat(text(check("defaults: 0.10\nnode: {roles: [gateway]}\n"))).doesNotContain("not private");
     }
 
     @Test
@@ -301,7 +314,7 @@ class SettingsCheckTest {
             new UserService(registry, _ -> Optional.empty(), RemoteUserNames.NONE, Set.of(), Set.of())
                     .add(new UserId("ada"), Optional.empty(), Set.of("admin"));
         }
-        assertThat(text(check("log: plain\n"))).startsWith("carrel.yaml: 0 errors, 0 warnings\n");
+        assertThat(text(check("sessions: {private-ports: true}\n"))).startsWith("carrel.yaml: 0 errors, 0 warnings\n");
     }
 
     @Test

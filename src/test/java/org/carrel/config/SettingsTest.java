@@ -25,6 +25,7 @@ import org.carrel.cluster.trust.Role;
 import org.carrel.config.Settings.Limits;
 import org.carrel.config.Settings.Listen;
 import org.carrel.config.Settings.LogFormat;
+import org.carrel.domain.Defaults;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -110,6 +111,7 @@ class SettingsTest {
                 all.sessions(),
                 all.operations(),
                 all.catalog(),
+                all.defaults(),
                 sections);
     }
 
@@ -146,10 +148,11 @@ class SettingsTest {
                                         Path.of("/run/test"),
                                         Optional.empty()),
                                 new Settings.Sessions(
-                                        SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT),
+                                        SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT, true),
                                 new Settings.Operations(
                                         Duration.ofSeconds(30), Duration.ofHours(1), LogFormat.PLAIN, Optional.empty()),
                                 new Settings.Catalog(List.of(), List.of(), GroupRules.NONE, Branding.DEFAULT),
+                                Defaults.LATEST,
                                 Map.of())
                         .with(CompatibilitySettings.SECTION, CompatibilitySettings.NONE)
                         .with(
@@ -452,7 +455,8 @@ class SettingsTest {
                                 new Settings.Sessions(
                                         new SystemAccountMapping(Map.of("ada", "alovelace", "*", "*")),
                                         Optional.of("login"),
-                                        new SessionLogSettings(Duration.ofDays(30), true)),
+                                        new SessionLogSettings(Duration.ofDays(30), true),
+                                        true),
                                 new Settings.Operations(
                                         Duration.ofMinutes(1),
                                         Duration.ofHours(2),
@@ -604,6 +608,7 @@ class SettingsTest {
                                                 AccentColor.of("#7a1f3d"),
                                                 List.of("fr", "en"),
                                                 "Help desk, help@lab.example")),
+                                Defaults.LATEST,
                                 Map.of())
                         .with(
                                 CompatibilitySettings.SECTION,

@@ -35,6 +35,7 @@ public @interface Needs {
         SYSTEMD("systemd and systemd-analyze (installed, not running)"),
         BOOT("root, systemd, D-Bus and user-mode-linux"),
         IPTABLES("iptables"),
+        NFTABLES("nftables"),
         FAKETIME("libfaketime"),
         NGINX("nginx"),
         APACHE("Apache"),

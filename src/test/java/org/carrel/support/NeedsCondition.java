@@ -59,6 +59,7 @@ final class NeedsCondition implements ExecutionCondition {
                         && isAvailable(Thing.SYSTEMD)
                         && Stream.of(BootedLinux.KERNEL, "/usr/bin/dbus-daemon", "/usr/bin/curl", "/usr/sbin/mkfs.ext4")
                                 .allMatch(NeedsCondition::exists);
+            case NFTABLES -> exists("/usr/sbin/nft");
             case IPTABLES -> exists("/usr/sbin/iptables");
             case FAKETIME ->
                 Stream.of("x86_64", "aarch64").anyMatch(cpu -> exists("/usr/lib/" + cpu + "-linux-gnu/faketime"));

@@ -118,12 +118,16 @@ public final class SectionReader {
     }
 
     public boolean flag(String key) {
+        return flag(key, false);
+    }
+
+    public boolean flag(String key, boolean defaultValue) {
         return value(key, word -> switch (word) {
                     case "true" -> true;
                     case "false" -> false;
                     default -> throw new InvalidValueException("must be `true` or `false`", word);
                 })
-                .orElse(false);
+                .orElse(defaultValue);
     }
 
     public int number(String key, int min, int max, int defaultValue) {

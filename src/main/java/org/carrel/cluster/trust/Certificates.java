@@ -28,12 +28,14 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.carrel.domain.Defaults;
 import org.carrel.domain.machine.NodeId;
 
 /// Creates a cluster's X.509 certificates (RFC 5280).
 ///
 /// The CA certificate has the subject `CN=<cluster>` and is valid for 20 years. It can sign only node certificates
-/// (path length 0).
+/// (path length 0). Since version 0.11, its alternative name `urn:carrel:defaults:<version>` gives the cluster's
+/// [Defaults].
 ///
 /// A node certificate has the subject `CN=<node id>,O=<cluster>` and is valid for 90 days. It authenticates the node as
 /// both server and client, and has these alternative names:
@@ -48,6 +50,7 @@ final class Certificates {
     static final String NODE_NAME = "urn:carrel:node:";
     static final String ROLE_NAME = "urn:carrel:role:";
     static final String INVITED_NAME = "urn:carrel:invited:";
+    static final String DEFAULTS_NAME = "urn:carrel:defaults:";
     static final Duration NODE_VALIDITY = Duration.ofDays(90);
     private static final Duration CLUSTER_VALIDITY = Duration.ofDays(20 * 365);
     private static final Duration BACKDATING = Duration.ofDays(1);
@@ -65,12 +68,18 @@ final class Certificates {
         }
     }
 
-    static X509Certificate ofCluster(ClusterName cluster, KeyPair keys, Instant now) throws IOException {
+    static X509Certificate ofCluster(ClusterName cluster, Defaults defaults, KeyPair keys, Instant now)
+            throws IOException {
         X500Principal name = new X500Principal("CN=" + cluster);
         var builder = new JcaX509v3CertificateBuilder(
                 name, serial(), at(now.minus(BACKDATING)), at(now.plus(CLUSTER_VALIDITY)), name, keys.getPublic());
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+        builder.addExtension(
+                Extension.subjectAlternativeName,
+                false,
+                new GeneralNames(
+                        new GeneralName(GeneralName.uniformResourceIdentifier, DEFAULTS_NAME + defaults.version())));
         return sign(builder, keys.getPrivate());
     }
 

@@ -20,6 +20,7 @@ import java.util.Optional;
 import org.carrel.base.Digests;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.domain.Defaults;
 
 /// A cluster's key, stored as a directory that is copied to each node. Anyone who has the key can impersonate any node.
 ///
@@ -69,9 +70,15 @@ public final class ClusterKey {
         this.issuers = List.copyOf(issuers);
     }
 
-    /// Creates a new key directory atomically.
-    /// @throws IOException if the directory exists, because a key is never overwritten
+    /// Creates the key of a new installation.
     public static void create(Path directory, ClusterName cluster, Instant now) throws IOException {
+        create(directory, cluster, Defaults.LATEST, now);
+    }
+
+    /// Creates a new key directory atomically.
+    /// @param defaults the defaults for the nodes that join the cluster
+    /// @throws IOException if the directory exists, because a key is never overwritten
+    public static void create(Path directory, ClusterName cluster, Defaults defaults, Instant now) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS))
             throw new IOException(
                     directory + " already exists and was not changed. To create a key for a new cluster, move"
@@ -81,7 +88,7 @@ public final class ClusterKey {
         writeDirectory(
                 directory,
                 Map.of(
-                        "ca.crt", Pem.of(Certificates.ofCluster(cluster, keys, now)),
+                        "ca.crt", Pem.of(Certificates.ofCluster(cluster, defaults, keys, now)),
                         "ca.key", Pem.of(keys.getPrivate()),
                         "secret", text(secret)));
     }
@@ -144,6 +151,20 @@ public final class ClusterKey {
         if (!Pem.matches(key, certificate.getPublicKey()))
             throw new IOException(withRecoveryHint("ca.crt and ca.key in " + directory + " do not match"));
         return new ClusterKey(cluster, certificate, Optional.of(key), Optional.of(secret), Optional.empty(), List.of());
+    }
+
+    /// Returns the defaults that the cluster was created with, or empty if its certificate cannot be read.
+    public static Optional<Defaults> defaults(Path directory) {
+        try {
+            var names = certificate(directory.resolve("ca.crt")).getSubjectAlternativeNames();
+            if (names != null)
+                for (List<?> name : names)
+                    if (name.get(1) instanceof String uri && uri.startsWith(Certificates.DEFAULTS_NAME))
+                        return Optional.of(Defaults.of(uri.substring(Certificates.DEFAULTS_NAME.length())));
+            return Optional.of(Defaults.V0_10);
+        } catch (IOException | GeneralSecurityException unreadable) {
+            return Optional.empty();
+        }
     }
 
     /// Returns whether this node can issue certificates for itself and other nodes.

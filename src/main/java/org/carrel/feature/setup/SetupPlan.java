@@ -81,7 +81,8 @@ record SetupPlan(
         if (answers.cluster() && !Files.exists(cluster.key()))
             steps.add(new Step(
                     "Create the cluster key in " + cluster.key(),
-                    () -> ClusterKey.create(cluster.key(), new ClusterName(cluster.name()), Instant.now())));
+                    () -> ClusterKey.create(
+                            cluster.key(), new ClusterName(cluster.name()), settings.defaults(), Instant.now())));
         steps.add(new Step("Start Carrel with these settings", server::reload));
         if (answers.cluster()) steps.add(new Step("Apply the settings and apps to the cluster", server::apply));
         if (answers.https() instanceof SetupAnswers.Automatic)

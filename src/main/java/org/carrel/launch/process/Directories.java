@@ -25,6 +25,7 @@ import org.carrel.domain.user.SystemAccountMapping;
 /// @param pamService the service in `/etc/pam.d` for sessions that run under system accounts, or empty to skip PAM
 /// @param rservers the root-only sockets of already running RStudio Servers, at most `MAX_RSERVERS`
 /// @param usesSlurm whether the privileged starter may run Slurm commands for users
+/// @param hasPrivatePorts whether the privileged starter loads the firewall rules of `PrivatePorts`
 public record Directories(
         Path sessions,
         Path homes,
@@ -33,7 +34,8 @@ public record Directories(
         SystemAccountMapping accounts,
         Optional<String> pamService,
         List<String> rservers,
-        boolean usesSlurm) {
+        boolean usesSlurm,
+        boolean hasPrivatePorts) {
     static final int MAX_RSERVERS = 64;
     private static final Path DEFAULT_ENGINE_SOCKET = Path.of("/var/run/docker.sock");
 
@@ -59,6 +61,7 @@ public record Directories(
                 SystemAccountMapping.NONE,
                 Optional.empty(),
                 List.of(),
+                false,
                 false);
     }
 
@@ -67,27 +70,32 @@ public record Directories(
     }
 
     public Directories withHomes(Path others) {
-        return new Directories(sessions, others, run, engine, accounts, pamService, rservers, usesSlurm);
+        return new Directories(
+                sessions, others, run, engine, accounts, pamService, rservers, usesSlurm, hasPrivatePorts);
     }
 
     public Directories withEngine(Path other) {
-        return new Directories(sessions, homes, run, other, accounts, pamService, rservers, usesSlurm);
+        return new Directories(sessions, homes, run, other, accounts, pamService, rservers, usesSlurm, hasPrivatePorts);
     }
 
     public Directories withRservers(List<String> sockets) {
-        return new Directories(sessions, homes, run, engine, accounts, pamService, sockets, usesSlurm);
+        return new Directories(sessions, homes, run, engine, accounts, pamService, sockets, usesSlurm, hasPrivatePorts);
     }
 
     public Directories withAccounts(SystemAccountMapping others) {
-        return new Directories(sessions, homes, run, engine, others, pamService, rservers, usesSlurm);
+        return new Directories(sessions, homes, run, engine, others, pamService, rservers, usesSlurm, hasPrivatePorts);
     }
 
     public Directories withPamService(Optional<String> other) {
-        return new Directories(sessions, homes, run, engine, accounts, other, rservers, usesSlurm);
+        return new Directories(sessions, homes, run, engine, accounts, other, rservers, usesSlurm, hasPrivatePorts);
     }
 
     public Directories withSlurm(boolean isUsed) {
-        return new Directories(sessions, homes, run, engine, accounts, pamService, rservers, isUsed);
+        return new Directories(sessions, homes, run, engine, accounts, pamService, rservers, isUsed, hasPrivatePorts);
+    }
+
+    public Directories withPrivatePorts(boolean arePrivate) {
+        return new Directories(sessions, homes, run, engine, accounts, pamService, rservers, usesSlurm, arePrivate);
     }
 
     /// Creates a parent directory for the directories of sessions or users.

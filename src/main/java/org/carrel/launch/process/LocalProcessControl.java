@@ -47,6 +47,7 @@ final class LocalProcessControl implements ProcessControl {
     private final GroupDirectories groupDirectories;
     private final RSessions rsessions;
     private final ConnectionProcesses children;
+    private final Optional<PrivatePorts> ports;
     /// Prevents `scan` from seeing a session whose process is still being started.
     private final ReadWriteLock startLock = new ReentrantReadWriteLock();
 
@@ -65,6 +66,7 @@ final class LocalProcessControl implements ProcessControl {
         this.cgroups = cgroups;
         this.boot = Proc.bootId();
         this.names = names;
+        this.ports = uids.map(all -> new PrivatePorts(directories, all));
         this.groupDirectories = new GroupDirectories(directories, gateway.uid(), GroupDirectories::isSystemGroup);
         this.removal = new UserFileDeleter(apart);
         this.signals = new SessionSignals(boot, cgroups);
@@ -119,6 +121,7 @@ final class LocalProcessControl implements ProcessControl {
             Account account = userFiles.account(job.user());
             FileOwner owner = account.owner();
             sessionDirectory.initialize(owner, gateway, apart, job.files());
+            ports.ifPresent(PrivatePorts::update);
             Cgroups.Enrollment enrollment = cgroups.create(job.id(), job.limits());
             try {
                 List<String> named = apart && !hasSystemEntry(account, home)
@@ -139,6 +142,7 @@ final class LocalProcessControl implements ProcessControl {
                 cgroups.remove(job.id());
                 sessionDirectory.deleteAllButLog(owner.uid(), removal);
                 sessionDirectory.delete();
+                ports.ifPresent(PrivatePorts::update);
                 throw e;
             }
         } catch (FileAlreadyExistsException e) {
@@ -223,6 +227,7 @@ final class LocalProcessControl implements ProcessControl {
     public void deleteAllButLog(SessionId id) throws IOException {
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
         sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal);
+        ports.ifPresent(PrivatePorts::update);
     }
 
     @Override
@@ -322,6 +327,7 @@ final class LocalProcessControl implements ProcessControl {
     @Override
     public Usage usage(SessionLeader identity) throws IOException {
         requireSessionProcess(identity);
+        ports.ifPresent(PrivatePorts::updateIfDue);
         return usage.of(identity);
     }
 
@@ -365,6 +371,7 @@ final class LocalProcessControl implements ProcessControl {
         usage.forget(identity.id());
         new WrittenFileCollector(apart, gateway)
                 .collectAndEmpty(SessionDirectory.of(directories, identity.id()), identity.uid(), removal);
+        ports.ifPresent(PrivatePorts::update);
     }
 
     @Override
@@ -375,6 +382,7 @@ final class LocalProcessControl implements ProcessControl {
             if (running.id().equals(id)) throw new IOException("session " + id + " is still running");
         cgroups.remove(id);
         sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal);
+        ports.ifPresent(PrivatePorts::update);
         // A visitor's uid must not be reused while anything of the session remains.
         userFiles.release(new Visitor(id.value()));
         sessionDirectory.delete();

@@ -88,6 +88,11 @@ public final class ProcessLauncher
         return directories.homes();
     }
 
+    /// If this machine does not keep users' loopback ports private, returns the reason. The caller must be root.
+    public static Optional<String> privatePortsProblem(Directories directories) {
+        return PrivatePorts.problem(directories);
+    }
+
     /// If this machine cannot replicate home directories, returns the reason and how to fix it.
     public static Optional<String> replicationProblem() {
         return RsyncReplicas.installationProblem();

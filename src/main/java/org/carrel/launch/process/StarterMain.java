@@ -45,7 +45,8 @@ public final class StarterMain {
                 new SystemAccountMapping(configuration.accounts()),
                 Optional.of(configuration.pamService()).filter(service -> !service.isEmpty()),
                 configuration.rservers(),
-                configuration.usesSlurm());
+                configuration.usesSlurm(),
+                configuration.hasPrivatePorts());
         Path uids = path(configuration.uids());
         Path socket = path(configuration.socket());
         for (Path directory : new Path[] {directories.sessions(), directories.run()}) {

@@ -40,6 +40,7 @@ final class StarterMessages {
             String pamService,
             List<String> rservers,
             boolean usesSlurm,
+            boolean hasPrivatePorts,
             FileOwner gateway) {
         Configuration {
             accounts = Map.copyOf(accounts);

@@ -69,6 +69,7 @@ public final class StarterProcess implements AutoCloseable {
                 directories.pamService().orElse(""),
                 directories.rservers(),
                 directories.usesSlurm(),
+                directories.hasPrivatePorts(),
                 new FileOwner(uid, gid));
         try {
             StarterWire.set(process.getOutputStream(), configuration);

@@ -427,6 +427,7 @@ final class StarterWire {
             write(out, configuration.pamService());
             writeList(out, configuration.rservers(), StarterWire::write);
             out.writeBoolean(configuration.usesSlurm());
+            out.writeBoolean(configuration.hasPrivatePorts());
             out.writeInt(configuration.gateway().uid());
             out.writeInt(configuration.gateway().gid());
         });
@@ -549,6 +550,7 @@ final class StarterWire {
                 map(in),
                 text(in),
                 list(in, StarterWire::text),
+                readBoolean(in),
                 readBoolean(in),
                 new FileOwner(in.getInt(), in.getInt()));
     }

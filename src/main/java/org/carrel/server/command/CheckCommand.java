@@ -98,7 +98,8 @@ public final class CheckCommand implements Callable<Integer> {
 
     SettingsCheck.Outcome check(Configuration configuration, Optional<Settings> settings)
             throws IOException, InterruptedException {
-        KindRegistry kinds = features.kinds(Privileges.isRoot());
+        boolean isRoot = Privileges.isRoot();
+        KindRegistry kinds = features.kinds(isRoot);
         Optional<String> dockerProblem = settings.filter(
                         it -> it.node().engine().isEmpty())
                 .flatMap(it -> dockerProblem(it.node().docker().socket()));
@@ -165,6 +166,12 @@ public final class CheckCommand implements Callable<Integer> {
             @Override
             public Optional<String> storageProblem() {
                 return storageProblem;
+            }
+
+            @Override
+            public Optional<String> privatePortsProblem() {
+                if (!isRoot) return Optional.of("Carrel must be started as root; if it is, run this check as root too");
+                return settings.map(PrivilegedStartup::directories).flatMap(ProcessLauncher::privatePortsProblem);
             }
 
             @Override

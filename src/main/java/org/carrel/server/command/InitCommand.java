@@ -7,7 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.DefaultPaths;
+import org.carrel.config.InstallationDefaults;
+import org.carrel.domain.Defaults;
+import org.carrel.server.FeatureSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,12 +38,22 @@ public final class InitCommand implements Callable<Integer> {
             description = "Name of the cluster (default: ${DEFAULT-VALUE}).")
     private String name = "carrel";
 
+    private final FeatureSet features;
+
+    public InitCommand(FeatureSet features) {
+        this.features = features;
+    }
+
     @Override
     public Integer call() throws IOException {
         Path directory = Optional.ofNullable(key)
                 .orElseGet(() -> DefaultPaths.forCurrentUser().settings().resolve("key"))
                 .toAbsolutePath();
-        ClusterKey.create(directory, new ClusterName(name), Instant.now());
+        // A server that grows into a cluster passes its defaults on to the other nodes.
+        Defaults defaults = features.configuration(Optional.empty()).loadToJoin() instanceof Loaded.Usable usable
+                ? usable.settings().defaults()
+                : InstallationDefaults.detect(DefaultPaths.forCurrentUser().state(), directory);
+        ClusterKey.create(directory, new ClusterName(name), defaults, Instant.now());
         System.out.println("Created the key for cluster " + name + " in " + directory + " (fingerprint "
                 + ClusterKey.open(directory).fingerprint() + ").");
         System.out.println("Next: copy the key to each node, preserving the key's"

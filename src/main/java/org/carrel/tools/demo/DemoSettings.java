@@ -24,6 +24,7 @@ import org.carrel.config.Settings.Listen;
 import org.carrel.config.Settings.LogFormat;
 import org.carrel.config.SettingsSchema;
 import org.carrel.config.SettingsSection;
+import org.carrel.domain.Defaults;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -153,10 +154,11 @@ public record DemoSettings(Settings settings, String password) {
                                 Math.max(1, machine.cores() / node.nodeCount()))),
                 node.cluster(common.settings().resolve("key"), port - node.number() + 1),
                 new Settings.Storage(common.state().resolve("apps"), own.state(), own.run(), Optional.empty()),
-                new Settings.Sessions(SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT),
+                new Settings.Sessions(SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT, true),
                 new Settings.Operations(
                         Duration.ofSeconds(5), Settings.DEFAULT_UPGRADE_DRAIN, LogFormat.PLAIN, Optional.empty()),
                 new Settings.Catalog(apps, List.of(), GroupRules.NONE, Branding.DEFAULT),
+                Defaults.LATEST,
                 Map.of());
         return new DemoSettings(settings, secret);
     }

@@ -172,6 +172,7 @@ class StarterWireTest {
                 "login",
                 List.of("/v"),
                 true,
+                false,
                 new FileOwner(69_999, 69_998));
         ByteArrayOutputStream pipe = new ByteArrayOutputStream();
         StarterWire.set(pipe, setting);

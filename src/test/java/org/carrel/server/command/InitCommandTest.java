@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.main.Features;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -24,6 +25,6 @@ class InitCommandTest {
     }
 
     private static int run(Path key) {
-        return new CommandLine(new InitCommand()).execute("--key", key.toString(), "--name", "lab");
+        return new CommandLine(new InitCommand(Features.ALL)).execute("--key", key.toString(), "--name", "lab");
     }
 }

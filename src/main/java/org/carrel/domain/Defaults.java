@@ -1,0 +1,42 @@
+package org.carrel.domain;
+
+import java.util.Arrays;
+import java.util.List;
+
+/// The sets of default settings, oldest first. An installation keeps the set that it started with, so an upgrade does
+/// not change its behavior (docs/adr/0086).
+///
+/// To change a default for new installations, add a constant unless the latest one is still unreleased. Then choose the
+/// default with [#isAtLeast] where the setting is read.
+public enum Defaults {
+    /// The defaults of all versions up to 0.10.
+    V0_10("0.10"),
+    /// Turns on `sessions.private-ports`.
+    V0_11("0.11");
+
+    public static final Defaults LATEST = values()[values().length - 1];
+
+    private final String version;
+
+    Defaults(String version) {
+        this.version = version;
+    }
+
+    /// Parses a stored version. An unknown version comes from a later release, so the latest set is the closest.
+    public static Defaults of(String version) {
+        int index = versions().indexOf(version);
+        return index < 0 ? LATEST : values()[index];
+    }
+
+    public static List<String> versions() {
+        return Arrays.stream(values()).map(Defaults::version).toList();
+    }
+
+    public String version() {
+        return version;
+    }
+
+    public boolean isAtLeast(Defaults other) {
+        return compareTo(other) >= 0;
+    }
+}

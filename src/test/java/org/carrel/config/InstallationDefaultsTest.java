@@ -1,0 +1,89 @@
+package org.carrel.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
+import org.carrel.domain.Defaults;
+import org.carrel.server.PrivilegedStartup;
+import org.carrel.server.host.StateDirectory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class InstallationDefaultsTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void a_new_installation_keeps_the_latest_defaults_after_its_first_start() throws Exception {
+        assertThat(settings("").sessions().hasPrivatePorts()).isTrue();
+        start();
+        start();
+        assertThat(settings("").defaults()).isEqualTo(Defaults.LATEST);
+    }
+
+    @Test
+    void an_upgraded_installation_keeps_its_defaults_even_with_a_new_key() throws Exception {
+        useStateDirectory();
+        createKey(Defaults.LATEST);
+        start();
+        assertThat(settings("").defaults()).isEqualTo(Defaults.V0_10);
+        assertThat(settings("").sessions().hasPrivatePorts()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_new_node_takes_the_defaults_of_its_cluster(Defaults ofCluster) throws Exception {
+        start(); // The package starts the service before the machine joins.
+        createKey(ofCluster);
+        assertThat(settings("").defaults()).isEqualTo(ofCluster);
+        start();
+        Files.delete(directory.resolve("key/ca.crt"));
+        assertThat(settings("").defaults())
+                .as("when the key is no longer readable")
+                .isEqualTo(ofCluster);
+    }
+
+    @Test
+    void the_settings_override_the_age_of_the_installation() throws Exception {
+        assertThat(settings("defaults: 0.10").sessions().hasPrivatePorts()).isFalse();
+        useStateDirectory();
+        assertThat(settings("defaults: 0.11").sessions().hasPrivatePorts()).isTrue();
+        assertThat(settings("sessions: {private-ports: true}").sessions().hasPrivatePorts())
+                .isTrue();
+        assertThat(settings("defaults: 0.11\nsessions: {private-ports: false}")
+                        .sessions()
+                        .hasPrivatePorts())
+                .isFalse();
+    }
+
+    @Test
+    void an_unknown_version_is_an_error_in_the_settings() {
+        assertThat(new SettingsFixture(directory).file("defaults: 0.9").findings())
+                .singleElement()
+                .asString()
+                .contains("defaults", "0.10", "0.11");
+    }
+
+    private Settings settings(String text) {
+        return new SettingsFixture(directory).file("log: plain\n" + text).settings();
+    }
+
+    private void start() throws Exception {
+        PrivilegedStartup.ofOneUid(settings("")).close();
+        useStateDirectory();
+    }
+
+    private void useStateDirectory() throws Exception {
+        Files.createDirectories(StateDirectory.AUTH.in(settings("")));
+    }
+
+    private void createKey(Defaults defaults) throws Exception {
+        ClusterKey.create(directory.resolve("key"), new ClusterName("lab"), defaults, Instant.now());
+    }
+}
