@@ -1,6 +1,7 @@
 package org.carrel.web.page;
 
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,10 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
     /// Matches a `to` parameter that has a JSON value. In a Shiny bookmark, such a parameter is an input of the app
     /// and does not select a page.
     private static final Pattern INPUT_NAMED_TO = Pattern.compile("to=((%22|%5B|%7B|\\[).*|-?[0-9.]+|true|false|null)");
+    /// Matches the parts of a file name that a URL cannot contain. An existing escape such as `%20` is not matched, so
+    /// a path that was encoded twice opens the same page.
+    private static final Pattern NEEDS_ENCODING = Pattern.compile("[ \\P{ASCII}]+|%(?!\\p{XDigit}{2})");
+
     private static final Set<String> BOOKMARK_PARAMETERS = Set.of("_inputs_", "_values_", "_state_id_");
     /// The query parameter that makes the portal ask for the user's consent before a session starts.
     static final String ASK = "carrel-ask";
@@ -100,7 +105,10 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
 
     private static String path(String encoded) {
         try {
-            String path = URLDecoder.decode(encoded, StandardCharsets.UTF_8);
+            String path = NEEDS_ENCODING
+                    .matcher(URLDecoder.decode(encoded, StandardCharsets.UTF_8))
+                    .replaceAll(text -> URLEncoder.encode(text.group(), StandardCharsets.UTF_8)
+                            .replace("+", "%20"));
             boolean escapes = path.matches("(?i)(.*/)?(\\.|%2e){1,2}(/.*)?") || path.matches(".*[?#].*");
             return SafePath.isSafe("/" + path) && !escapes ? path : "";
         } catch (IllegalArgumentException malformed) {
