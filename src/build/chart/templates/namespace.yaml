@@ -5,5 +5,5 @@ metadata:
   name: {{ include "carrel.sessionNamespace" . | quote }}
   labels: {pod-security.kubernetes.io/enforce: restricted}
   # Deleting the namespace would delete all homes.
-  annotations: {helm.sh/resource-policy: keep}
+  annotations: {helm.sh/resource-policy: keep, argocd.argoproj.io/sync-options: "Prune=false,Delete=false"}
 {{- end }}

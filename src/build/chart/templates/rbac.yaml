@@ -13,7 +13,7 @@ rules:
   - {apiGroups: [""], resources: [pods], verbs: [create, get, list, watch, patch, delete]}
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - {apiGroups: [""], resources: [secrets], verbs: [create, delete]}
-  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [create, get]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [create, get, list, patch]}
   - {apiGroups: [""], resources: [events, resourcequotas], verbs: [list]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

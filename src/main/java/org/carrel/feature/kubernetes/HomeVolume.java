@@ -11,6 +11,8 @@ import org.carrel.domain.user.AccountId;
 /// A user's persistent home, which Carrel never deletes. It belongs to the account, so a new user with the name of a
 /// removed user gets an empty home.
 record HomeVolume(KubernetesSettings settings, AccountId account) {
+    static final String CLAIMS = "persistentvolumeclaims";
+
     private static final int HASH_BYTES = 10;
     private static final int MAX_READABLE_LENGTH = 24;
     private static final int MAX_AFFINITY_WEIGHT = 100;
@@ -38,7 +40,8 @@ record HomeVolume(KubernetesSettings settings, AccountId account) {
         ObjectNode claim = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = claim.putObject("metadata").put("name", name());
         PodNames.standardLabels(settings.installation(), "home").forEach(metadata.putObject("labels")::put);
-        metadata.putObject("annotations").put("org.carrel.account", account.value());
+        ObjectNode annotations = metadata.putObject("annotations").put("org.carrel.account", account.value());
+        PruneProtection.HOME.annotations().forEach(annotations::put);
         ObjectNode spec = claim.putObject("spec");
         spec.putArray("accessModes").add("ReadWriteOnce");
         spec.withObject("/resources/requests").put("storage", settings.homes().size());

@@ -1,5 +1,7 @@
 package org.carrel.feature.kubernetes;
 
+import static org.carrel.feature.kubernetes.HomeVolume.CLAIMS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -28,7 +30,6 @@ import org.carrel.server.EngineProvider.Report;
 
 /// Tries the cluster for `carrel check`. It only reads and sends dry runs.
 final class KubernetesCheck {
-    private static final String CLAIMS = "persistentvolumeclaims";
     private static final String ACCESS_REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
     private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
     private static final UserId USER = new UserId("carrel-check");
@@ -75,6 +76,13 @@ final class KubernetesCheck {
     }
 
     private void requireVerbs(String resource, String... verbs) throws IOException, InterruptedException {
+        List<String> missing = missingVerbs(resource, verbs);
+        if (!missing.isEmpty())
+            errors.add("Carrel's Role in the namespace %s lacks verbs for %s; add %s"
+                    .formatted(api.namespace(), resource, String.join(", ", missing)));
+    }
+
+    private List<String> missingVerbs(String resource, String... verbs) throws IOException, InterruptedException {
         String[] parts = resource.split("/", 2);
         List<String> missing = new ArrayList<>();
         for (String verb : verbs) {
@@ -86,14 +94,15 @@ final class KubernetesCheck {
                     .put("subresource", parts.length > 1 ? parts[1] : "");
             if (!api.create(ACCESS_REVIEWS, review).at("/status/allowed").asBoolean()) missing.add(verb);
         }
-        if (!missing.isEmpty())
-            errors.add("Carrel's Role in the namespace %s lacks verbs for %s; add %s"
-                    .formatted(api.namespace(), resource, String.join(", ", missing)));
+        return missing;
     }
 
     private void checkHomes() throws IOException, InterruptedException {
         Optional<String> shared = settings.homes().sharedClaim();
         if (shared.isEmpty()) {
+            if (!missingVerbs(CLAIMS, "list", "patch").isEmpty())
+                warnings.add("Carrel cannot protect the homes of earlier versions from pruning by Argo CD;"
+                        + " allow its Role to list and patch " + CLAIMS);
             checkStorageClass();
             dryRun(
                     "a new home",

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
@@ -30,6 +31,7 @@ final class KubernetesEngine implements Engine {
     private final String node;
     private final NamespaceApi api;
     private final PodWatch pods;
+    private final PruneGuard pruneGuard;
 
     /// @param node the ID that distinguishes this node's pods from all others
     KubernetesEngine(KubernetesSettings settings, String node, PollIntervals intervals) throws IOException {
@@ -38,6 +40,7 @@ final class KubernetesEngine implements Engine {
         api = new NamespaceApi(ApiServers.open(settings.kubeconfig(), settings.context()), settings.namespace());
         // The first list also warms up the client, so the first session does not pay for that.
         pods = new PodWatch(api, node, intervals);
+        pruneGuard = new PruneGuard(api, settings.installation(), node, intervals.pruneGuard());
     }
 
     @Override
@@ -63,7 +66,8 @@ final class KubernetesEngine implements Engine {
     @Override
     public void submit(Submission submission) throws LaunchException, InterruptedException {
         SessionId id = submission.spec().id();
-        PodCreation creation = new PodCreation(api, new SessionManifests(settings, node, submission));
+        PodCreation creation =
+                new PodCreation(api, new SessionManifests(settings, node, submission), pruneGuard::inspect);
         TrackedPod pod = pods.track(id);
         try {
             creation.advance();
@@ -117,16 +121,17 @@ final class KubernetesEngine implements Engine {
 
     @Override
     public List<Alert> activeAlerts() {
-        return pods.problem().stream()
+        Optional<Alert> watch = pods.problem()
                 .map(cause -> new Alert(
                         "kubernetes",
                         "Carrel cannot watch the pods in the namespace " + settings.namespace() + ": " + cause,
-                        "Running sessions continue. Run `carrel check` to test the connection and the permissions."))
-                .toList();
+                        "Running sessions continue. Run `carrel check` to test the connection and the permissions."));
+        return Stream.concat(watch.stream(), pruneGuard.alert().stream()).toList();
     }
 
     @Override
     public void close() {
+        pruneGuard.close();
         pods.close();
         api.server().close();
     }

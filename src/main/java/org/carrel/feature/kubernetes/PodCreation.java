@@ -1,10 +1,13 @@
 package org.carrel.feature.kubernetes;
 
+import static org.carrel.feature.kubernetes.HomeVolume.CLAIMS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
 
@@ -14,16 +17,17 @@ import org.carrel.feature.kubernetes.client.NamespaceApi;
 /// owner, and the kubelet never has to retry its mount. If a delayed request creates the pod again after its session
 /// has ended, nothing removes the gate, and that pod never runs.
 final class PodCreation {
-    private static final String CLAIMS = "persistentvolumeclaims";
 
     private final NamespaceApi api;
     private final SessionManifests manifests;
+    private final Consumer<JsonNode> onExistingClaim;
     private Optional<JsonNode> metadata = Optional.empty();
     private boolean hasSecret;
 
-    PodCreation(NamespaceApi api, SessionManifests manifests) {
+    PodCreation(NamespaceApi api, SessionManifests manifests, Consumer<JsonNode> onExistingClaim) {
         this.api = api;
         this.manifests = manifests;
+        this.onExistingClaim = onExistingClaim;
     }
 
     /// Runs the steps that have not succeeded yet.
@@ -47,9 +51,11 @@ final class PodCreation {
 
     private void ensureClaim() throws IOException, InterruptedException {
         Optional<JsonNode> claim = manifests.claim();
-        if (claim.isPresent()
-                && api.find(CLAIMS + "/" + claim.get().at("/metadata/name").asText())
-                        .isEmpty()) api.createOrGet(CLAIMS, claim.get());
+        if (claim.isEmpty()) return;
+        Optional<JsonNode> existing =
+                api.find(CLAIMS + "/" + claim.get().at("/metadata/name").asText());
+        if (existing.isPresent()) onExistingClaim.accept(existing.get());
+        else api.createOrGet(CLAIMS, claim.get());
     }
 
     private void createSecret(String podUid) throws IOException, InterruptedException {

@@ -10,6 +10,7 @@ import org.carrel.domain.session.SessionId;
 final class PodNames {
     static final String APP_CONTAINER = "app";
     static final String INSIDE_CONTAINER = "inside";
+    static final String MANAGER_LABEL = "app.kubernetes.io/managed-by";
     static final String SESSION_LABEL = "org.carrel.session";
     /// Distinguishes the pods of the Carrel nodes that share a namespace.
     static final String NODE_LABEL = "org.carrel.node";
@@ -27,7 +28,7 @@ final class PodNames {
 
     static Map<String, String> standardLabels(String installation, String component) {
         return Map.of(
-                "app.kubernetes.io/managed-by",
+                MANAGER_LABEL,
                 "carrel",
                 "app.kubernetes.io/instance",
                 installation,

@@ -8,6 +8,11 @@ import java.time.Duration;
 record PollIntervals(Duration retry, Duration relist) {
     static final PollIntervals DEFAULT = new PollIntervals(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private static final int MAX_BACKOFF_FACTOR = 15;
+    private static final int RELISTS_PER_PRUNE_GUARD_RUN = 5;
+
+    Duration pruneGuard() {
+        return relist.multipliedBy(RELISTS_PER_PRUNE_GUARD_RUN);
+    }
 
     /// @param attempt the number of earlier attempts
     Duration backoff(int attempt) {

@@ -130,6 +130,7 @@ final class SessionManifests {
                 .put("kubectl.kubernetes.io/default-container", PodNames.APP_CONTAINER)
                 .put("cluster-autoscaler.kubernetes.io/safe-to-evict", "false")
                 .put("karpenter.sh/do-not-disrupt", "true");
+        PruneProtection.SESSION.annotations().forEach(annotations::put);
     }
 
     private ObjectNode appContainer() {

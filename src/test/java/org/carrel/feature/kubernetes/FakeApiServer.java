@@ -36,6 +36,9 @@ final class FakeApiServer implements AutoCloseable {
     /// Each request's method and path, such as `POST pods`.
     final List<String> requests = new CopyOnWriteArrayList<>();
     final Set<String> deniedVerbs = ConcurrentHashMap.newKeySet();
+    /// The collections that the Role may not list.
+    final Set<String> unlistable = ConcurrentHashMap.newKeySet();
+
     volatile String token = "first";
     volatile int podQuota = Integer.MAX_VALUE;
 
@@ -137,6 +140,10 @@ final class FakeApiServer implements AutoCloseable {
         return objects.get("pods/" + PodNames.of(id)).deepCopy();
     }
 
+    synchronized ObjectNode get(String path) {
+        return objects.get(path).deepCopy();
+    }
+
     synchronized void put(String path, String json) {
         objects.put(path, (ObjectNode) PodFragments.parse(json));
     }
@@ -196,6 +203,7 @@ final class FakeApiServer implements AutoCloseable {
                                     body.at("/spec/resourceAttributes/verb").asText()))));
         if (method.equals("POST"))
             return create(path, (ObjectNode) body, parameter(exchange, "dryRun").equals("All"));
+        if (unlistable.contains(path)) return Response.failure(403, "Forbidden", "cannot list " + path);
         if (!path.contains("/"))
             return Response.ok(Map.of(
                     "metadata",
@@ -206,7 +214,8 @@ final class FakeApiServer implements AutoCloseable {
         if (object == null) return Response.failure(404, "NotFound", path + " not found");
         if (path.endsWith("/log")) return log(object, parameter(exchange, "container"));
         if (method.equals("DELETE")) delete(path);
-        if (method.equals("PATCH")) {
+        if (method.equals("PATCH") && body.has("metadata")) PodFragments.merge(object, (ObjectNode) body);
+        if (method.equals("PATCH") && path.startsWith("pods/")) {
             object.withArray("/spec/schedulingGates")
                     .removeIf(gate -> gate.path("name").equals(body.at("/spec/schedulingGates/0/name")));
             publish("MODIFIED", object);
@@ -281,9 +290,13 @@ final class FakeApiServer implements AutoCloseable {
     }
 
     private static boolean matches(JsonNode object, String selector) {
-        String[] label = selector.split("=");
         return selector.isEmpty()
-                || object.at("/metadata/labels").path(label[0]).asText().equals(label[1]);
+                || Stream.of(selector.split(","))
+                        .map(it -> it.split("="))
+                        .allMatch(label -> object.at("/metadata/labels")
+                                .path(label[0])
+                                .asText()
+                                .equals(label[1]));
     }
 
     private static String parameter(HttpExchange exchange, String name) {

@@ -1,0 +1,123 @@
+package org.carrel.feature.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.PeriodicTask;
+import org.carrel.feature.kubernetes.client.KubernetesRefusal;
+import org.carrel.feature.kubernetes.client.NamespaceApi;
+import org.jspecify.annotations.Nullable;
+
+/// Adds [PruneProtection] to the claims and pods that earlier versions created. The search is repeated, because a node
+/// of an earlier version may still create claims, and because the Role may gain its permissions later.
+final class PruneGuard implements AutoCloseable {
+    private static final int PAGE_SIZE = 200;
+    private static final int MAX_PAGES = 1_000;
+
+    private final NamespaceApi api;
+    private final String podSelector;
+    private final String claimSelector;
+    private final PeriodicTask task;
+    /// The path of one claim without protection. The Role of 0.10.0 cannot list claims, so this claim stands for all.
+    private final AtomicReference<@Nullable String> sample = new AtomicReference<>();
+
+    private volatile boolean hasUnprotectedHomes;
+
+    PruneGuard(NamespaceApi api, String installation, String node, Duration interval) {
+        this.api = api;
+        podSelector = PodNames.NODE_LABEL + "=" + node;
+        claimSelector = pairs(PodNames.standardLabels(installation, "home"), ",");
+        task = new PeriodicTask("prune-guard", "protect homes and pods from pruning", interval, this::protectAll);
+        task.start();
+    }
+
+    /// Takes note of an existing claim that a session is about to use. This method does not block.
+    void inspect(JsonNode claim) {
+        if (remember(claim)) task.runSoon();
+    }
+
+    /// @return whether the claim is the first one found without protection
+    private boolean remember(JsonNode claim) {
+        // A claim that an administrator created may lack the labels, and the alert's command would not select it.
+        return claim.at("/metadata/labels")
+                        .path(PodNames.MANAGER_LABEL)
+                        .asText()
+                        .equals("carrel")
+                && PruneProtection.HOME.patchFor(claim).isPresent()
+                && sample.getAndSet(pathOf(HomeVolume.CLAIMS, claim)) == null;
+    }
+
+    private void protectAll() throws IOException, InterruptedException {
+        try {
+            protect(HomeVolume.CLAIMS, claimSelector, PruneProtection.HOME);
+        } catch (KubernetesRefusal e) {
+            if (!e.hasReason("Forbidden")) throw e;
+        } finally {
+            checkSample();
+        }
+        protect("pods", podSelector, PruneProtection.SESSION);
+    }
+
+    private void checkSample() throws IOException, InterruptedException {
+        String path = sample.get();
+        hasUnprotectedHomes = path != null
+                && api.find(path).flatMap(PruneProtection.HOME::patchFor).isPresent();
+        if (!hasUnprotectedHomes) sample.compareAndSet(path, null);
+    }
+
+    private void protect(String collection, String selector, PruneProtection protection)
+            throws IOException, InterruptedException {
+        String next = "";
+        for (int pages = 0; pages < MAX_PAGES; pages++) {
+            JsonNode page = api.get("%s?labelSelector=%s&limit=%s&continue=%s"
+                    .formatted(collection, encoded(selector), PAGE_SIZE, encoded(next)));
+            for (JsonNode object : page.path("items")) {
+                if (protection == PruneProtection.HOME) remember(object);
+                Optional<JsonNode> patch = protection.patchFor(object);
+                if (patch.isPresent()) api.patch(pathOf(collection, object), patch.get());
+            }
+            next = page.at("/metadata/continue").asText();
+            if (next.isEmpty()) return;
+        }
+    }
+
+    Optional<Alert> alert() {
+        if (!hasUnprotectedHomes) return Optional.empty();
+        return Optional.of(new Alert(
+                "kubernetes",
+                "Argo CD could delete the homes that an earlier version created in the namespace " + api.namespace(),
+                "Allow Carrel's Role to list and patch %s, or run `kubectl -n %s annotate pvc --overwrite -l %s %s`."
+                        .formatted(
+                                HomeVolume.CLAIMS,
+                                api.namespace(),
+                                claimSelector,
+                                pairs(PruneProtection.HOME.annotations(), " "))));
+    }
+
+    private static String pathOf(String collection, JsonNode object) {
+        return collection + "/" + object.at("/metadata/name").asText();
+    }
+
+    private static String pairs(Map<String, String> values, String separator) {
+        return values.entrySet().stream()
+                .map(it -> it.getKey() + "=" + it.getValue())
+                .sorted()
+                .collect(Collectors.joining(separator));
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}
