@@ -12,7 +12,12 @@ rmarkdown)
     exec Rscript "${0%/*}/render.R"
     ;;
 notebook)
-    python3 -m nbconvert --execute --ExecutePreprocessor.kernel_name=python3 --to html --output-dir "$result" "./$CARREL_ENTRY"
+    case $CARREL_HIDDEN_INPUT in
+    NONE) set -- ;;
+    TAGGED) set -- --TagRemovePreprocessor.enabled=True --TagRemovePreprocessor.remove_input_tags=hide_input ;;
+    *) set -- --no-input ;;
+    esac
+    python3 -m nbconvert "$@" --execute --ExecutePreprocessor.kernel_name=python3 --to html --output-dir "$result" "./$CARREL_ENTRY"
     ;;
 r-script | python-script)
     export CARREL_OUTPUT_DIR="$result"

@@ -54,9 +54,10 @@ public final class DirectoryManifest {
                 .forEach(selected::add);
         AppFiles files = AppFiles.only(directory, selected);
         try {
+            Manifest generated =
+                    Manifest.of(files, Entrypoint.of(files, framework.flatMap(BundleKind::fromName), entrypoint));
             return Json.bytes(
-                    Manifest.of(files, Entrypoint.of(files, framework.flatMap(BundleKind::fromName), entrypoint))
-                            .json());
+                    existing.map(generated::hidingCodeLike).orElse(generated).json());
         } catch (UnpublishableException unclear) {
             // On the server, settings take the place of the options of `carrel publish`.
             throw new UnpublishableException(String.valueOf(unclear.getMessage())

@@ -78,6 +78,11 @@ record Manifest(JsonNode json) {
         return engines;
     }
 
+    /// Returns a copy that hides the same notebook cells as the other manifest.
+    Manifest hidingCodeLike(Manifest other) {
+        return new Manifest(json.<ObjectNode>deepCopy().set("jupyter", other.json.get("jupyter")));
+    }
+
     String mode() {
         return json.at("/metadata/appmode").asText("");
     }

@@ -30,9 +30,10 @@ record BuildStep(
     }
 
     /// Returns the step that renders a document or runs a script.
-    static BuildStep render(PublishedKind.Rendering rendering, Digest bundle, String entry, List<Digest> packages) {
+    static BuildStep render(ClientManifest manifest, Digest bundle, String entry, List<Digest> packages) {
+        PublishedKind.Rendering rendering = manifest.mode().rendering();
         return of(rendering.verb().toLowerCase(Locale.ROOT) + " " + entry, "sh", "render.sh", rendering.word())
-                .withEnvironment(Map.of("CARREL_ENTRY", entry))
+                .withEnvironment(manifest.scriptVariables(entry))
                 .withPackages(packages)
                 .withBundle(bundle, ".")
                 .withSecrets();

@@ -23,7 +23,8 @@ record ClientManifest(
         String entry,
         String requirements,
         JsonNode packages,
-        boolean isPin) {
+        boolean isPin,
+        HiddenInput hiddenInput) {
     static final String NAME = "manifest.json";
 
     static ClientManifest read(byte[] bytes) throws PublishRefusal {
@@ -58,7 +59,13 @@ record ClientManifest(
         boolean isPin = mode == PublishedKind.PAGES
                 && text(all.at("/metadata/content_category")).equals("pin");
         return new ClientManifest(
-                mode, tools, entry(mode, all.path("metadata")), requirements, all.path("packages"), isPin);
+                mode,
+                tools,
+                entry(mode, all.path("metadata")),
+                requirements,
+                all.path("packages"),
+                isPin,
+                HiddenInput.read(all.path("jupyter")));
     }
 
     private static String entry(PublishedKind mode, JsonNode metadata) {
@@ -84,6 +91,11 @@ record ClientManifest(
     /// Returns the trimmed string, or an empty string if the value is not a string.
     static String text(JsonNode value) {
         return value.isTextual() ? value.asText().strip() : "";
+    }
+
+    /// Returns the variables that tell the scripts what to render or serve.
+    Map<String, String> scriptVariables(String entryFile) {
+        return Map.of("CARREL_ENTRY", entryFile, "CARREL_HIDDEN_INPUT", hiddenInput.name());
     }
 
     Requirements summary() {

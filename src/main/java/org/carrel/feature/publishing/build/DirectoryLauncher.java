@@ -99,7 +99,7 @@ public final class DirectoryLauncher implements FrameworkLauncher {
         environment.put("R_PROFILE_USER", scripts.resolve("profile.R").toString());
         if (!app.environment().containsKey("PATH")) environment.put("PATH", searchPath(manifest, files));
         environment.putAll(app.environment());
-        environment.put("CARREL_ENTRY", files.entry(kind, manifest.entry()));
+        environment.putAll(manifest.scriptVariables(files.entry(kind, manifest.entry())));
         List<String> command = new ArrayList<>();
         if (kind.rendering() != PublishedKind.Rendering.NONE)
             command.addAll(List.of(

@@ -85,11 +85,8 @@ record LocalRenderer(
         List<Digest> packages = context.files().packages(release).stream()
                 .flatMap(it -> it.archive().stream())
                 .toList();
-        BuildStep step = BuildStep.render(
-                manifest.mode().rendering(),
-                version.bundle(),
-                files.entry(manifest.mode(), manifest.entry()),
-                packages);
+        BuildStep step =
+                BuildStep.render(manifest, version.bundle(), files.entry(manifest.mode(), manifest.entry()), packages);
         return toolchain.builder(context, manifest, tools).jobRunner().startResumable(id, step, outputFile);
     }
 

@@ -115,7 +115,13 @@ public final class LocalToolchain implements Toolchain {
         InstalledTool tool = choose(language, version);
         // Static pages are the kind that adds no packages of its own.
         ClientManifest manifest = new ClientManifest(
-                PublishedKind.PAGES, Map.of(), "", Language.PYTHON.fileName(), MissingNode.getInstance(), false);
+                PublishedKind.PAGES,
+                Map.of(),
+                "",
+                Language.PYTHON.fileName(),
+                MissingNode.getInstance(),
+                false,
+                HiddenInput.NONE);
         return builder(context, manifest, Map.of(tool.tool(), tool)).installEnvironment(tool);
     }
 

@@ -33,9 +33,14 @@ record ReleaseBuilder(
         List<Digest> archives =
                 packages.stream().flatMap(it -> it.archive().stream()).toList();
         PublishedKind.Rendering rendering = mode.rendering();
+        if (manifest.hiddenInput() != HiddenInput.NONE && mode.needs(Tool.QUARTO))
+            jobRunner
+                    .log()
+                    .info("Warning: Quarto ignores hide_all_input and hide_tagged_input."
+                            + " To hide code, set `echo: false` in the document.");
         if (rendering != PublishedKind.Rendering.NONE) {
             jobRunner.log().info(rendering.verb() + " " + entry + ".");
-            files = jobRunner.runRequired(BuildStep.render(rendering, files, entry, archives));
+            files = jobRunner.runRequired(BuildStep.render(manifest, files, entry, archives));
             entry = firstPage(jobRunner.filesOf(files));
         }
         // Static pages need no packages at run time. The packages are still listed, so that other nodes add them to

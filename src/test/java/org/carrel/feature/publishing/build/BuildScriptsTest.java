@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.carrel.base.archive.ArchiveStore;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,35 @@ class BuildScriptsTest {
         Files.writeString(directory.resolve("pyproject.toml"), toml.replace(';', '\n'));
         assertThat(run("python3 \"$CARREL_SCRIPTS/read_pyproject.py\" && xargs <result/requirements.txt"))
                 .startsWith(expected);
+    }
+
+    @ParameterizedTest
+    @Needs(Needs.Thing.JUPYTER)
+    @CsvSource(delimiter = '|', textBlock = """
+            "hide_all_input": false, "hide_tagged_input": null | tagged_code outcome other_code
+            "hide_all_input": false, "hide_tagged_input": true | outcome other_code
+            "hide_all_input": true, "hide_tagged_input": true  | outcome
+            """)
+    void a_notebook_shows_only_the_code_that_its_publisher_did_not_hide(String flags, String shown) throws Exception {
+        Files.writeString(directory.resolve("report.ipynb"), """
+                {"nbformat": 4, "nbformat_minor": 4, "metadata": {}, "cells": [
+                  {"cell_type": "code", "execution_count": null, "outputs": [], "metadata": {"tags": ["hide_input"]},
+                   "source": "print(tagged_code := 'out' + 'come')"},
+                  {"cell_type": "code", "execution_count": null, "outputs": [], "metadata": {},
+                   "source": "other_code = 17"}]}
+                """);
+        String manifest = "{\"metadata\": {\"appmode\": \"jupyter-static\"}, \"jupyter\": {" + flags + "}}";
+        BuildStep step = BuildStep.render(
+                ClientManifest.read(manifest.getBytes(StandardCharsets.UTF_8)),
+                ArchiveStore.digest(""),
+                "report.ipynb",
+                List.of());
+        String variables =
+                step.environment().entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
+        String log = run(variables + " HOME=$PWD sh \"$CARREL_SCRIPTS/render.sh\" notebook");
+        assertThat(run("grep -rhoE 'tagged_code|outcome|other_code' result | xargs"))
+                .as(log)
+                .isEqualTo(shown + "\n");
     }
 
     @Test

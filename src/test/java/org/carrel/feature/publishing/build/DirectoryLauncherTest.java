@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.config.catalog.FrameworkLauncher;
+import org.carrel.config.detection.DirectoryManifest;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
@@ -75,6 +76,15 @@ class DirectoryLauncherTest {
         program(directory.resolve(".venv"), "touch " + opt + "/ran");
         assertThat(ready(app()).environment().get("PATH")).startsWith(directory + "/.venv/bin:");
         assertThat(opt.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void a_notebooks_code_stays_hidden_if_the_settings_choose_the_main_file() throws Exception {
+        Files.writeString(directory.resolve("report.ipynb"), "{}");
+        Files.writeString(directory.resolve("manifest.json"), """
+                {"metadata": {"appmode": "jupyter-static"}, "jupyter": {"hide_all_input": true}}""");
+        byte[] manifest = DirectoryManifest.of(directory, Optional.empty(), Optional.of("report.ipynb"));
+        assertThat(ClientManifest.read(manifest).hiddenInput()).isEqualTo(HiddenInput.ALL);
     }
 
     @Test

@@ -1,0 +1,22 @@
+package org.carrel.feature.publishing.build;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/// The code cells that the publisher of a notebook hides from its readers.
+enum HiddenInput {
+    NONE,
+    /// The cells that have the tag `hide_input`.
+    TAGGED,
+    ALL;
+
+    /// @param jupyter the manifest's field of that name
+    static HiddenInput read(JsonNode jupyter) {
+        if (isSet(jupyter.path("hide_all_input"))) return ALL;
+        return isSet(jupyter.path("hide_tagged_input")) ? TAGGED : NONE;
+    }
+
+    /// An unclear value, such as `"yes"`, hides the code, because showing it cannot be undone.
+    private static boolean isSet(JsonNode flag) {
+        return !flag.isMissingNode() && !flag.isNull() && flag.asBoolean(true);
+    }
+}
