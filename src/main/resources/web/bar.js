@@ -31,6 +31,7 @@
   let keptFrom = ""; // the end that was put off, until its machine tells the new one
   let labConfig = ""; // of JupyterLab and Notebook 7; it lists their extensions
   let dialog; // about who else may come in: share.js
+  let consent; // a promise of the dialog for join requests: joinrequest.js
 
   const host = document.createElement("carrel-bar");
   const root = host.attachShadow({ mode: "closed" });
@@ -53,7 +54,7 @@
     inWords = (sentence) => translate(sentences, sentence, state.appTitle, state.user);
     await styles();
     labConfig = document.getElementById("jupyter-config-data")?.textContent ?? "";
-    host.toggleAttribute("data-raised", !!labConfig || state.kind === "vscode");
+    host.toggleAttribute("data-editor", !!labConfig || ["vscode", "rstudio"].includes(state.kind));
     render();
     document.addEventListener("carrel:link", linkChanged);
     document.addEventListener("carrel:role", () => render());
@@ -279,6 +280,12 @@
     if (card && !old?.matches(".veil")) fresh.firstChild.focus(); // not a way out: who types on presses none by accident
     else if (held) (fresh.querySelector(`[data-act="${held}"]`) ?? fresh.querySelector("a, button"))?.focus();
     if (state.notices?.length || state.outOfMemory || root.querySelector(".told")) notices().catch(() => {});
+    if (consent || asker()) askConsent().catch(() => (consent = undefined));
+  }
+
+  async function askConsent() {
+    consent ??= Promise.all([import(new URL("web/joinrequest.js", base)), styled("share.css")]).then(([it]) => it.consentDialog({ root, t, post, element }));
+    (await consent).show(lost || silent() ? undefined : asker());
   }
 
   /** To all users, such as "Maintenance at 18:00". */
@@ -296,12 +303,11 @@
   }
 
   function pill() {
-    const folded = remembered("carrel.bar.folded") && !near() && !asking && !lost && !silent() && !asker() && outdated() !== "withdrawn";
-    const side = remembered("carrel.bar.side") === "left" ? "left" : "right";
+    const folded = remembered("carrel.bar.folded") && !near() && !asking && !lost && !silent() && outdated() !== "withdrawn";
     const title = state.name === "default" ? state.appTitle : `${state.appTitle} · ${state.name}`;
     const name = state.owner ? `${state.names?.[state.owner] ?? state.owner}: ${title}` : title;
     const bar = element("div", {
-      class: `bar ${side}${folded ? " folded" : ""}${near() ? " near" : ""}`,
+      class: `bar ${side()}${folded ? " folded" : ""}${near() ? " near" : ""}`,
       role: "region",
       "aria-label": t("label"),
     });
@@ -314,13 +320,6 @@
       return bar;
     }
     // in a tab of its own: what was set on this page stays
-    const wants = asker();
-    if (wants) {
-      const answer = (yes) => post("answer", { user: wants.user, yes }).catch(() => tell(t("failed")));
-      const question = wants.role === "view" ? t("asks-view", wants) : t("asks-work", wants);
-      bar.append(element("span", { role: "alert" }, question), button("let-in", "keep", () => answer(true)), button("no", "", () => answer(false)));
-      return bar;
-    }
     if (!state.visitor)
       bar.append(element("a", { class: "home", href: state.portalUrl, title: t("portal"), "data-act": "portal", target: "_blank", rel: "noopener" }, mark(), element("span", { class: "portal" }, t("portal"))));
     bar.append(
@@ -518,8 +517,13 @@
     root.querySelector('[data-act="unfold"], [data-act="fold"]')?.focus();
   }
 
+  /** JupyterLab and VS Code show their notifications on the right. */
+  function side() {
+    return remembered("carrel.bar.side") || (labConfig || state.kind === "vscode" ? "left" : "right");
+  }
+
   function otherSide() {
-    remember("carrel.bar.side", remembered("carrel.bar.side") === "left" ? "right" : "left");
+    remember("carrel.bar.side", side() === "left" ? "right" : "left");
     render();
   }
 

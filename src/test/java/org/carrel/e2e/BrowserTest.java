@@ -172,6 +172,7 @@ class BrowserTest {
             PortalSignInSteps.signIn(ben, carrel, "admin");
             ben.navigate(carrel.portal() + "/join?session=" + ada.url().replaceAll("http://(\\w+).*", "$1"));
             ben.locator("button.primary").click();
+            ada.locator("carrel-bar [data-act=agree]").check();
             ada.locator("carrel-bar [data-act=let-in]").click();
             assertThat(ben.locator("#said")).containsText("from ben 5 TRUE b 1", containsWithin());
             ben.locator("#more").dispatchEvent("click");

@@ -129,9 +129,12 @@ class BundlesTest {
                 if (sections.contains(section(start))
                         && english.keySet().stream().noneMatch(it -> it.startsWith(start))) missing.add(start + "…");
         }
-        for (String key : findAll(TOOLBAR_KEY, WebFiles.read("bar.js")))
-            if (!isKey("bar." + key)) missing.add("bar." + key);
+        for (String key : findAll(TOOLBAR_KEY, toolbarScripts())) if (!isKey("bar." + key)) missing.add("bar." + key);
         assertThat(missing).isEmpty();
+    }
+
+    private static String toolbarScripts() {
+        return WebFiles.read("bar.js") + WebFiles.read("joinrequest.js");
     }
 
     private boolean isKey(String key) {
@@ -212,7 +215,7 @@ class BundlesTest {
             used.addAll(findAll(LITERAL, WebFiles.read(script)));
             starts.addAll(findAll(PATTERN, WebFiles.read(script)));
         }
-        findAll(TOOLBAR_KEY, WebFiles.read("bar.js")).forEach(key -> used.add("bar." + key));
+        findAll(TOOLBAR_KEY, toolbarScripts()).forEach(key -> used.add("bar." + key));
         List<String> idle = english.keySet().stream()
                 // Other tests cover these keys.
                 .filter(key -> !key.startsWith("visit.") && !key.startsWith("said") && !key.startsWith("engine."))

@@ -615,10 +615,10 @@ class PagesInBrowserTest {
         page.keyboard().press("Enter");
         assertToolbarAccessible(".made input:focus");
         page.keyboard().press("Escape");
-        String asks =
-                "\"sharing\":{\"participants\":[],\"links\":[],\"asking\":[{\"user\":\"ben\",\"role\":\"view\"}]},";
-        publishState(portal, portal.toolbarState.replaceFirst("\\{", "{" + asks));
+        askToJoin("ben", "view");
         assertToolbarAccessible("[data-act=let-in]");
+        tabTo(page.locator("[data-act=agree]"));
+        page.keyboard().press("Space");
         tabTo(page.locator("[data-act=let-in]"));
         page.keyboard().press("Enter");
         await(() -> portal.unsafeCalls.contains("POST " + SESSION + ".carrel/answer bar"));
@@ -630,6 +630,57 @@ class PagesInBrowserTest {
                 portal.samples.toolbarState("ended", null).replaceFirst("stopped because[^\"]*", "stopped by ada"));
         assertToolbarAccessible("[data-act=again]");
         assertThat(page.locator("#why")).hasText("Stopped by you.");
+    }
+
+    private void askToJoin(String user, String role) {
+        String sharing =
+                "{\"sharing\":{\"participants\":[],\"links\":[],\"asking\":[{\"user\":\"%s\",\"role\":\"%s\"}]},";
+        publishState(
+                portal, portal.samples.toolbarState("ready", null).replaceFirst("\\{", sharing.formatted(user, role)));
+    }
+
+    @Test
+    void stray_clicks_and_keys_do_not_accept_a_request_to_join() {
+        List<String> answers = new ArrayList<>();
+        page.onRequest(request -> {
+            if (request.url().endsWith("/answer")) answers.add(request.postData());
+        });
+        page.addInitScript(RECORD_TOOLBAR);
+        page.navigate(portal.url(SESSION));
+        await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
+        askToJoin("ben", "view");
+        assertThat(page.locator("dialog:modal")).containsText("ben wants to view");
+        Locator allow = page.locator("[data-act=let-in]");
+        for (String key : "Enter Space Tab Space x Tab Tab y Tab Enter".split(" "))
+            page.keyboard().press(key);
+        allow.dblclick(new Locator.DblclickOptions().setForce(true));
+        assertThat(allow).isDisabled();
+
+        page.locator("[data-act=agree]").check();
+        askToJoin("ben", "work");
+        assertThat(page.locator("dialog")).containsText(new String[] {"ben wants to work"});
+        assertThat(page.locator("dialog:modal [data-act=let-in]")).isDisabled();
+        page.keyboard().press("Escape");
+        await(() -> !answers.isEmpty());
+        assertThat(answers).containsExactly("{\"user\":\"ben\",\"yes\":false}");
+    }
+
+    /// Notifications are up to 460 pixels wide, and RStudio's warning bar is the highest bar at the bottom.
+    @Test
+    void the_toolbar_leaves_room_for_the_notifications_and_bars_of_editors() {
+        page.addInitScript(RECORD_TOOLBAR);
+        page.setViewportSize(1280, 800);
+        for (String kind : List.of("rstudio", "vscode", "jupyter")) {
+            if (kind.equals("jupyter"))
+                page.addInitScript(
+                        "addEventListener('DOMContentLoaded', () => document.body.id = 'jupyter-config-data')");
+            portal.toolbarState =
+                    portal.samples.toolbarState("ready", null).replaceFirst("}\\s*$", ",\"kind\":\"" + kind + "\"}");
+            page.navigate(portal.url(SESSION));
+            var box = page.locator("carrel-bar .bar").boundingBox();
+            assertThat(box.y + box.height).as(kind).isLessThan(800 - 28);
+            if (!kind.equals("rstudio")) assertThat(box.x + box.width).as(kind).isLessThan(1280 - 460);
+        }
     }
 
     @Test
