@@ -11,11 +11,15 @@ import java.util.regex.Pattern;
 
 /// Collects the columns of the tables and CSV files that commands print. Each column is recorded with its position, so
 /// new columns can be added only at the end.
-final class TableFacts {
+public final class TableFacts {
     /// The commands that print a table. Add new such commands to this list. `FILE` stands for a class list.
+    /// Commands that need the local socket are in `e2e/ServerInterfacesTest`.
     private static final List<String> COMMANDS = List.of(
             "apps",
             "apps x",
+            "disk",
+            "environment x",
+            "folder",
             "forget --list",
             "home",
             "launch",
@@ -25,7 +29,10 @@ final class TableFacts {
             "pools",
             "pools x",
             "published",
+            "published processes x",
+            "published runs x",
             "published versions x",
+            "published visits x",
             "quota",
             "quota --all",
             "rserve",
@@ -34,6 +41,7 @@ final class TableFacts {
             "share aaaaaaaaaaaaaaaa --list",
             "token --list",
             "user import FILE --yes --csv",
+            "user links --csv",
             "user list");
 
     private static final Pattern GAP = Pattern.compile(" {2,}");
@@ -51,16 +59,19 @@ final class TableFacts {
                         .splitAsStream(command)
                         .map(word -> word.equals("FILE") ? classList.toString() : word)
                         .toArray(String[]::new);
-                String output = server.run(home, arguments).output();
-                List<List<String>> headers = headers(output.lines().toList());
-                assertThat(headers)
-                        .as("tables of \"carrel %s\", which printed:%n%s", command, output)
-                        .isNotEmpty();
-                for (int table = 0; table < headers.size(); table++)
-                    addColumns(facts, "carrel " + command + ", table " + (table + 1), headers.get(table));
+                addTables(facts, command, server.run(home, arguments).output());
             }
         }
         return facts;
+    }
+
+    public static void addTables(InterfaceFacts facts, String command, String output) {
+        List<List<String>> headers = headers(output.lines().toList());
+        assertThat(headers)
+                .as("tables of \"carrel %s\", which printed:%n%s", command, output)
+                .isNotEmpty();
+        for (int table = 0; table < headers.size(); table++)
+            addColumns(facts, "carrel " + command + ", table " + (table + 1), headers.get(table));
     }
 
     private static void addColumns(InterfaceFacts facts, String table, List<String> titles) {

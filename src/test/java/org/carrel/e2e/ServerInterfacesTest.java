@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.carrel.compatibility.InterfaceFacts;
 import org.carrel.compatibility.RecordedRelease;
+import org.carrel.compatibility.TableFacts;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.TestRequest;
@@ -23,10 +25,11 @@ import org.junit.jupiter.api.Test;
 class ServerInterfacesTest {
     private static final String METRICS = "metrics.txt";
     private static final String PATHS = "compatibility-apis.txt";
+    private static final String TABLES = "local-tables.txt";
 
     @Test
     @DefaultTier
-    void released_metrics_and_paths_of_compatibility_apis_still_exist() throws Exception {
+    void released_metrics_tables_and_paths_of_compatibility_apis_still_exist() throws Exception {
         try (ServerWithEveryFeature server = ServerWithEveryFeature.start(List.of())) {
             RecordedRelease.assertCompatible(
                     METRICS, MetricFacts.collect(server), "Dashboards and alerts rely on metric names and labels.");
@@ -34,7 +37,19 @@ class ServerInterfacesTest {
                     PATHS,
                     CompatibilityApiFacts.collect(server),
                     "Clients of the systems that Carrel imitates must still work.");
+            RecordedRelease.assertCompatible(TABLES, localTables(server.carrel()), "Scripts read columns by position.");
         }
+    }
+
+    /// Collects the tables of the commands that work only through the local socket.
+    private static InterfaceFacts localTables(RunningCarrel carrel) throws Exception {
+        RunningCarrel.CommandResult applied = carrel.command("apply", "--yes");
+        assertThat(applied.status()).as(applied.output()).isZero();
+        InterfaceFacts facts = new InterfaceFacts();
+        for (String command : List.of("apply --list", "end-term admin"))
+            TableFacts.addTables(
+                    facts, command, carrel.command(command.split(" ")).output());
+        return facts;
     }
 
     /// The tests of access rules and of the OpenAPI document see only the routes that the fixture lists.
@@ -69,6 +84,7 @@ class ServerInterfacesTest {
         try (ServerWithEveryFeature server = ServerWithEveryFeature.start(StoredState.releasedProgram())) {
             RecordedRelease.toRecord().record(METRICS, MetricFacts.collect(server));
             RecordedRelease.toRecord().record(PATHS, CompatibilityApiFacts.collect(server));
+            RecordedRelease.toRecord().record(TABLES, localTables(server.carrel()));
         }
     }
 }

@@ -2,14 +2,12 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.carrel.support.FreePort;
-import org.carrel.support.PemFiles;
 
-/// A running program in which each feature that has metrics or paths of its own is turned on: TLS, a cluster of one
+/// A running program in which each feature that has metrics or paths of its own is turned on: ACME, a cluster of one
 /// node, a TCP front and the compatibility APIs. Its app `stub` starts, and its app `broken` fails to start.
 record ServerWithEveryFeature(RunningCarrel carrel, SimpleHttp portal, SimpleHttp maat) implements AutoCloseable {
     private static final String SESSIONS = "/api/v1/sessions";
@@ -32,7 +30,10 @@ record ServerWithEveryFeature(RunningCarrel carrel, SimpleHttp portal, SimpleHtt
         RunningCarrel.CommandResult init =
                 carrel.command("init", "--key", directory.resolve("key").toString());
         assertThat(init.status()).as(init.output()).isZero();
-        carrel.enableTls(PemFiles.make(Files.createDirectory(directory.resolve("tls")), "localhost"));
+        // The server names itself as the certificate authority, so orders fail and it keeps a self-signed certificate.
+        carrel.enableTls(
+                "hosts: [r.lab.localhost]\ntls: {acme: {accept-terms: true, directory: 'https://127.0.0.1:%d/'}}\n"
+                        .formatted(carrel.port));
         carrel.program = program;
         carrel.startAgain();
         return new ServerWithEveryFeature(

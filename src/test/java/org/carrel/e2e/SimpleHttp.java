@@ -45,10 +45,14 @@ public final class SimpleHttp implements AutoCloseable {
     /// @param body empty for none; JSON unless the headers name another type
     public HttpResponse<String> send(String method, String path, Map<String, String> headers, String body)
             throws Exception {
+        return send(method, path, headers, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    HttpResponse<String> send(String method, String path, Map<String, String> headers, byte[] body) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path))
                 .timeout(Duration.ofSeconds(60))
-                .method(method, BodyPublishers.ofString(body));
-        if (!body.isEmpty()) request.header("Content-Type", "application/json");
+                .method(method, BodyPublishers.ofByteArray(body));
+        if (body.length > 0) request.header("Content-Type", "application/json");
         headers.forEach(request::setHeader);
         return client.send(request.build(), BodyHandlers.ofString());
     }

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,13 +25,32 @@ final class StoredState {
     static final String HOME_FILE_TEXT = "written by the release";
     static final String CLUSTER_SETTINGS = "cluster: {key: key, address: 127.0.0.1, mdns: 'off'}\n";
     static final ObjectMapper JSON = new ObjectMapper();
+    /// The name of a published app that starts without R or Python.
+    static final String PUBLISHED_PAGES = "tides";
+
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(20);
 
     /// A request that shows whether something is still stored, with the response that the release itself gave.
     /// @param body     empty for a GET, else the JSON of a POST
     /// @param contains parts of the response body
     record Check(
             String what, String path, Map<String, String> headers, String body, int status, List<String> contains) {
-        void verify(SimpleHttp http) throws Exception {
+        /// Repeats the request until the check passes, because a node unpacks some items in the background.
+        void await(SimpleHttp http) throws Exception {
+            long deadline = System.nanoTime() + CHECK_TIMEOUT.toNanos();
+            while (true) {
+                try {
+                    verify(http);
+                    return;
+                } catch (AssertionError failed) {
+                    // Access that was revoked must be refused from the first request on.
+                    if (status >= 400 || System.nanoTime() > deadline) throw failed;
+                    Thread.sleep(200);
+                }
+            }
+        }
+
+        private void verify(SimpleHttp http) throws Exception {
             var response = http.send(body.isEmpty() ? "GET" : "POST", path, headers, body);
             String description = "What a release stored must still be there after an upgrade: %s (%s responded %s)"
                     .formatted(what, path, response.body());
@@ -74,10 +94,14 @@ final class StoredState {
     }
 
     static void run(ProcessBuilder command) throws Exception {
+        run(command, 0);
+    }
+
+    static void run(ProcessBuilder command, int exitCode) throws Exception {
         Process process = command.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor())
                 .as("%s printed: %s", command.command(), output)
-                .isZero();
+                .isEqualTo(exitCode);
     }
 }

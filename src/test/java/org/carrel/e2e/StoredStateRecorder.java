@@ -1,102 +1,168 @@
 package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.carrel.e2e.RunningCarrel.PASSWORD;
-import static org.carrel.e2e.SimpleHttp.basic;
-import static org.carrel.e2e.SimpleHttp.bearer;
-import static org.carrel.e2e.SimpleHttp.with;
+import static org.carrel.e2e.RunningRelease.DIRECTORY;
 import static org.carrel.e2e.StoredState.JSON;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.carrel.compatibility.RecordTypes;
 import org.carrel.compatibility.RecordedRelease;
-import org.carrel.e2e.StoredState.Check;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.SmtpServer;
+import org.carrel.support.ec2.FakeEc2;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Starts a released version, stores one of everything that it can store, and keeps its state directory, its backup
-/// and the requests that show each item. The release runs with its clock in the year 2100, so nothing expires.
+/// and the requests that show each item. The `…Samples` classes create the items.
 @LongScenario("record-release")
-@Needs({Thing.PERL, Thing.FAKETIME})
+@Needs({Thing.ROOT, Thing.PERL, Thing.FAKETIME, Thing.R, Thing.GIT, Thing.RSYNC, Thing.PEBBLE})
 class StoredStateRecorder {
-    private static final Instant RECORDING_TIME = Instant.parse("2100-03-01T10:00:00Z");
-    private static final Path DIRECTORY = RecordingDirectory.PATH;
-    private static final String API = "/api/v1";
-    private static final String NEW_PASSWORD = "a throwaway test password";
-    private static final String SETTINGS =
-            """
+    /// A copy of the program, which every start makes again.
+    private static final String STARTER_CODE = "n/starter-code";
+
+    private static final int INCOMPLETE_BACKUP = 5;
+    private static final String FILES = "files: true, ";
+    private static final String WRITE = "echo " + StoredState.HOME_FILE_TEXT;
+    private static final String SETTINGS = """
             state-directory: n
             run-directory: r
             sign-in: {file: users}
             node: {name: n1}
+            homes: {disk: 1G, replicas: {every: 5s, free-percent: 0}}
+            teaching: {users: [admin]}
+            folders: {data: {groups: [lab]}, team: {groups: [lab], writable: true}}
+            publishing: {visitors: true, cran: %1$s/packages, pypi: %1$s/packages}
             apps:
-              writer: %s  reader: %s""".formatted(app("echo " + StoredState.HOME_FILE_TEXT + " > ~/notes.txt"), app("cat ~/notes.txt"));
+            """.formatted(DIRECTORY)
+            + app("writer", FILES, WRITE + " | tee ~/notes.txt ~/group-folders/team/notes.txt")
+            + app("reader", FILES, "cat ~/notes.txt")
+            + app("reader-team", FILES, "cat ~/group-folders/team/notes.txt")
+            + app("reader-data", FILES, "cat ~/group-folders/data/notes.txt")
+            + app(
+                    "reader-storage",
+                    "storage: true, ",
+                    "cd $CARREL_DATA_DIR; cat notes.txt || " + WRITE + " > notes.txt")
+            + app("lab", FILES, "true")
+            + app("branch", "source: " + DIRECTORY + "/repository, branch: main, ", "true");
+    /// These settings name servers that run only during the recording, so the recorded settings file lacks them.
+    private static final String TEMPORARY_SETTINGS = """
+              cloud: {pool: cloud}
+            mail: {server: 'smtp://127.0.0.1:%d', from: carrel@lab.example}
+            pools:
+              cloud: {image: ami-1, type: t3.large, region: eu-west-1, lag: 10s, endpoint: '%s', web: %d, agent: %d}
+            """;
 
-    private final RunningCarrel carrel = StoredState.prepared();
-    private final SimpleHttp http = new SimpleHttp(carrel.portal());
-    private final List<Check> checks = new ArrayList<>();
-    private final Map<String, String> adminPassword = basic("admin", PASSWORD);
-    private Map<String, String> admin = Map.of();
-    private JsonNode paths = JSON.missingNode();
+    private final RunningRelease release = new RunningRelease();
+    private final RunningCarrel carrel = release.carrel;
 
     StoredStateRecorder() throws Exception {}
 
     @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void record_a_release() throws Exception {
-        RecordedRelease release = RecordedRelease.toRecord();
-        Path archive = release.file(StoredState.ARCHIVE);
+        RecordedRelease recording = RecordedRelease.toRecord();
+        Path archive = recording.file(StoredState.ARCHIVE);
         assertThat(archive).doesNotExist();
         Files.createDirectories(archive.getParent());
-        try (carrel;
-                var _ = RecordingDirectory.acquire(carrel.state());
-                http) {
+        try (release;
+                var _ = RecordingDirectory.acquire(carrel.state())) {
             try {
-                start();
-                store();
-                keep(release);
+                assertAll(this::storeOnSingleNode, this::storeInCluster);
+                assertAll(release.checks.stream().map(check -> () -> check.await(release.http)));
+                keep(recording);
             } finally {
                 carrel.stop();
             }
         }
     }
 
-    private void store() throws Exception {
-        storeTokens();
-        storeSignOut();
-        storeSessionAndHome();
-        storeNodeMetadata();
-        if (has("/users")) storeUsers();
-        if (has("/notices")) storeNotice();
-        if (has("/courses")) storeCourse();
-        if (has("/published")) storePublishedApp();
-        becomeClusterNode();
-        assertAll(checks.stream().map(check -> () -> check.verify(http)));
+    private void storeOnSingleNode() throws Exception {
+        Path users = Files.move(carrel.state().resolve("users"), DIRECTORY.resolve("users"));
+        Files.writeString(users, RunningCarrel.USERS.replaceFirst(":\n", ":lab\n"));
+        WorkSamples.prepare();
+        try (SmtpServer mail = new SmtpServer(Optional.empty());
+                FakeEc2 ec2 = new FakeEc2(InstantSource.offset(InstantSource.system(), release.clockOffset))) {
+            carrel.environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "AKIATEST", "AWS_SECRET_ACCESS_KEY", "secret"));
+            release.start(SETTINGS
+                    + TEMPORARY_SETTINGS.formatted(mail.port(), ec2.endpoint(), ec2.webPort(), ec2.agentPort()));
+            assertAll(
+                    new AccountSamples(release)::store,
+                    new WorkSamples(release)::store,
+                    new PublishingSamples(release, PublishClient.of(carrel, "admin"), mail)::store,
+                    carrel::stop);
+        }
     }
 
-    private void keep(RecordedRelease release) throws Exception {
+    private void storeInCluster() throws Exception {
+        AccountSamples.fillSignOuts();
+        release.command("init", "--key", DIRECTORY.resolve("key").toString());
+        release.start(SETTINGS + StoredState.CLUSTER_SETTINGS);
+        new AccountSamples(release).storeSignOutCutoff();
+        new ClusterSamples(release).store();
+    }
+
+    private void keep(RecordedRelease recording) throws Exception {
         removeMachineFingerprint();
-        if (has("/backups")) {
-            Path backup = carrel.state().resolve(StoredState.BACKUP);
-            Path passphrase = StoredState.writePassphrase(carrel.state());
-            command("backup", backup.toString(), "--passphrase-file", passphrase.toString());
-            Files.copy(backup, release.file(StoredState.BACKUP));
-        }
+        assertEverythingIsFilled();
+        Path backup = carrel.state().resolve(StoredState.BACKUP);
+        Path passphrase = StoredState.writePassphrase(carrel.state());
+        // One home is on the revoked node, so that the recorded node has a replica.
+        release.command(INCOMPLETE_BACKUP, "backup", backup.toString(), "--passphrase-file", passphrase.toString());
         carrel.stop();
-        List<String> tar = new ArrayList<>(
-                List.of("tar", "-czf", release.file(StoredState.ARCHIVE).toString(), "--numeric-owner"));
-        tar.addAll(List.of("-C", DIRECTORY.toString(), "carrel.yaml", "users", "key", "n"));
+        assertNoPathOfThisMachine();
+        Files.copy(backup, recording.file(StoredState.BACKUP));
+        List<String> tar = new ArrayList<>(List.of(
+                "tar",
+                "-czf",
+                recording.file(StoredState.ARCHIVE).toString(),
+                "--numeric-owner",
+                "--exclude=" + STARTER_CODE));
+        tar.addAll(List.of("-C", DIRECTORY.toString(), "carrel.yaml", "users", "key", "apps", "n"));
         StoredState.run(new ProcessBuilder(tar));
         JSON.writerWithDefaultPrettyPrinter()
-                .writeValue(release.file(StoredState.CHECKS).toFile(), checks);
+                .writeValue(recording.file(StoredState.CHECKS).toFile(), release.checks);
+    }
+
+    private static void assertEverythingIsFilled() throws Exception {
+        Path state = DIRECTORY.resolve("n");
+        assertThat(RecordTypes.declared().keySet())
+                .as("Every record type needs a sample in one of the …Samples classes")
+                .allSatisfy(type ->
+                        assertThat(state.resolve("store/" + type + ".jsonl")).isNotEmptyFile());
+        // Only storage format 2 wrote to the directory of the portal.
+        assertThat(EnumSet.complementOf(EnumSet.of(StateDirectory.PORTAL)))
+                .as("Every state directory needs a sample in one of the …Samples classes")
+                .allSatisfy(directory -> assertThat(directory.in(state)).isNotEmptyDirectory());
+    }
+
+    private void assertNoPathOfThisMachine() throws Exception {
+        List<String> paths = List.of(
+                System.getProperty("carrel.from"),
+                System.getProperty("user.dir"),
+                System.getProperty("java.home"),
+                carrel.state().toString());
+        try (Stream<Path> all = Files.walk(DIRECTORY.resolve("n"))) {
+            for (Path file : all.filter(it -> !it.startsWith(DIRECTORY.resolve(STARTER_CODE)))
+                    .toList()) {
+                String content = Files.isRegularFile(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+                assertThat(paths).as("paths in %s", file).noneMatch(content::contains);
+            }
+        }
     }
 
     /// Without the fingerprint, the state belongs to whichever machine opens it and does not count as a cloned disk.
@@ -109,167 +175,10 @@ class StoredStateRecorder {
                         .toList());
     }
 
-    private void start() throws Exception {
-        Path settings = Files.writeString(DIRECTORY.resolve("carrel.yaml"), SETTINGS);
-        Files.move(carrel.state().resolve("users"), DIRECTORY.resolve("users"));
-        // The shell drops the arguments that RunningCarrel adds, which name another settings file.
-        String up = "exec '" + String.join("' '", StoredState.releasedProgram()) + "' up --end-sessions --config "
-                + settings;
-        carrel.program = List.of("sh", "-c", up, "sh");
-        carrel.environment.putAll(Map.of(
-                "LD_PRELOAD", "/usr/$LIB/faketime/libfaketimeMT.so.1",
-                "FAKETIME",
-                        "+" + Duration.between(Instant.now(), RECORDING_TIME).toSeconds(),
-                "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-                "FAKETIME_FORCE_MONOTONIC_FIX", "0",
-                "TZ", "UTC"));
-        carrel.startAgain();
-        admin = bearer(carrel.token("admin"));
-        paths = send("GET", "/openapi.json", Map.of(), "").path("paths");
-    }
-
-    private void storeTokens() throws Exception {
-        Map<String, String> revoked = bearer(carrel.tokenOf("ada", "use"));
-        String id = send("GET", "/tokens", revoked, "").at("/items/0/id").asText();
-        Map<String, String> ada = bearer(carrel.tokenOf("ada", "use"));
-        send("DELETE", "/tokens/" + id, ada, "");
-        expect("a token", "/me", ada, 200, "'user':'ada'");
-        expect("a revoked token", "/me", revoked, 401);
-    }
-
-    private void storeSignOut() throws Exception {
-        Map<String, String> signedIn = signIn("ben");
-        Map<String, String> signedOut = signIn("ben");
-        String csrf = send("GET", "/me", signedOut, "").path("csrf").asText();
-        Map<String, String> headers = with(with(signedOut, "X-Carrel-Token", csrf), "Origin", carrel.portal());
-        var response = http.send("POST", "/sign-out", headers, "{}");
-        assertThat(response.statusCode()).as(response.body()).isLessThan(400);
-        expect("a signed-in browser", "/me", signedIn, 200, "'user':'ben'");
-        expect("a sign-out", "/me", signedOut, 401);
-    }
-
-    private void storeSessionAndHome() throws Exception {
-        String id = carrel.start("ada", "writer", "default").get("id").asText();
-        carrel.send("ada", "DELETE", API + "/sessions/" + id, "");
-        carrel.awaitState("ada", id, "ended");
-        String usage = "/usage?by=user&from=2100-03-01&to=2100-03-02";
-        http.await(API + usage, admin, json("'starts':1"));
-        expect("the usage ledger", usage, admin, 200, "'name':'ada'", "'starts':1");
-        if (has("/history")) expect("an ended session", "/history?all=true", admin, 200, id);
-        if (has("/audit")) expect("the audit log", "/audit?day=2100-03-01", admin, 200, "'what':'session-ended'", id);
-    }
-
-    private void storeNodeMetadata() throws Exception {
-        send("POST", "/nodes/n1/metadata", admin, "{'set':{'rack':'r7'}}");
-        expect("node metadata", "/nodes/n1/metadata", admin, 200, "'rack':'r7'");
-    }
-
-    private void storeUsers() throws Exception {
-        for (String user : List.of("cleo", "dan"))
-            send(
-                    "POST",
-                    "/users",
-                    adminPassword,
-                    "{'user':'%s','groups':['stats'],'password':'%s'}".formatted(user, NEW_PASSWORD));
-        send("POST", "/users/dan/disable", adminPassword, "{}");
-        String link = send("POST", "/users", adminPassword, "{'user':'evelyn'}")
-                .get("link")
-                .asText();
-        expect(
-                "added users",
-                "/users",
-                admin,
-                200,
-                "'user':'cleo'",
-                "'stats'",
-                "'user':'evelyn'",
-                "'state':'disabled'");
-        String scopes = json("{'scopes':['use']}");
-        checks.add(new Check(
-                "an added user's password", API + "/tokens", basic("cleo", NEW_PASSWORD), scopes, 201, List.of()));
-        checks.add(new Check("a disabled user", API + "/tokens", basic("dan", NEW_PASSWORD), scopes, 401, List.of()));
-        String page = link.substring(link.indexOf("/invitation"));
-        checks.add(new Check("an invitation", page, Map.of(), "", 200, List.of("evelyn")));
-    }
-
-    private void storeNotice() throws Exception {
-        send("POST", "/notices", admin, "{'text':'Closed on Monday'}");
-        expect("a notice", "/notices", admin, 200, "Closed on Monday");
-    }
-
-    private void storeCourse() throws Exception {
-        send("POST", "/courses", admin, """
-                {'title':'Statistics 1','groups':['stats'],'apps':['reader'],'people':2,
-                 'begins':'2100-03-08T09:00','zone':'UTC','minutes':90}""");
-        expect("a course", "/courses", admin, 200, "'title':'Statistics 1'", "2100-03-08T09:00");
-    }
-
-    private void storePublishedApp() throws Exception {
-        Path source = Files.createDirectory(carrel.state().resolve("tides"));
-        Files.writeString(source.resolve("index.html"), "<h1>Tide tables</h1>\n");
-        carrel.environment.put("CARREL_URL", carrel.portal());
-        carrel.environment.put("CARREL_TOKEN", carrel.tokenOf("admin", "publish"));
-        command("publish", source.toString());
-        carrel.environment.keySet().removeAll(List.of("CARREL_URL", "CARREL_TOKEN"));
-        expect("a published app", "/published/tides", admin, 200, "'live':1");
-    }
-
-    /// This comes last, so that the cookies and links above are signed with the node's own key. They then stay valid
-    /// when an ordinary user, who can't start a cluster node, runs the test without the cluster key.
-    private void becomeClusterNode() throws Exception {
-        carrel.stop();
-        command("init", "--key", DIRECTORY.resolve("key").toString());
-        Files.writeString(DIRECTORY.resolve("carrel.yaml"), SETTINGS + StoredState.CLUSTER_SETTINGS);
-        carrel.startAgain();
-    }
-
-    private boolean has(String path) {
-        return paths.has(API + path);
-    }
-
-    private Map<String, String> signIn(String user) throws Exception {
-        var response = http.send("POST", "/sign-in", form(Map.of()), "user=" + user + "&password=" + PASSWORD);
-        String cookie =
-                response.headers().firstValue("Set-Cookie").orElseThrow(() -> new AssertionError(response.body()));
-        return Map.of("Cookie", cookie.substring(0, cookie.indexOf(';')));
-    }
-
-    private Map<String, String> form(Map<String, String> headers) {
-        return with(with(headers, "Content-Type", "application/x-www-form-urlencoded"), "Origin", carrel.portal());
-    }
-
-    private void expect(String what, String path, Map<String, String> headers, int status, String... parts) {
-        List<String> contains =
-                List.of(parts).stream().map(StoredStateRecorder::json).toList();
-        checks.add(new Check(what, API + path, headers, "", status, contains));
-    }
-
-    private JsonNode send(String method, String path, Map<String, String> headers, String body) throws Exception {
-        var response = http.send(method, API + path, headers, json(body));
-        assertThat(response.statusCode())
-                .as("%s %s: %s", method, path, response.body())
-                .isBetween(200, 299);
-        return JSON.readTree(response.body());
-    }
-
-    /// Runs a command of the release.
-    private void command(String... arguments) throws Exception {
-        ProcessBuilder command = new ProcessBuilder(new ArrayList<>(StoredState.releasedProgram()));
-        command.command().addAll(List.of(arguments));
-        command.environment().putAll(carrel.environment);
-        command.environment()
-                .put("CARREL_CONFIG", DIRECTORY.resolve("carrel.yaml").toString());
-        command.environment().put("XDG_CONFIG_HOME", carrel.state().toString());
-        StoredState.run(command);
-    }
-
-    /// An app that keeps files and runs a shell command before it serves requests.
-    private static String app(String script) {
-        return StubApp.settings("files: true, ")
-                .replace("command: [", "command: [sh, -c, '" + script + "; exec \"$@\"', app, ");
-    }
-
-    private static String json(String singleQuoted) {
-        return singleQuoted.replace('\'', '"');
+    /// An app that runs a shell command before it serves requests.
+    private static String app(String name, String settings, String script) {
+        return "  " + name + ": "
+                + StubApp.settings(settings)
+                        .replace("command: [", "command: [sh, -c, '" + script + "; exec \"$@\"', app, ");
     }
 }

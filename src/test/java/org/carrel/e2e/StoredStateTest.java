@@ -1,6 +1,7 @@
 package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Needs(Thing.PERL)
 class StoredStateTest {
-    private static final RecordedRelease FORMAT_2 = new RecordedRelease("c597d6f5");
+    private static final RecordedRelease LATEST = new RecordedRelease("16089a64");
+    private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
+    /// Later recordings have revisions and group folders, which need root.
+    private static final List<String> USABLE_WITHOUT_ROOT = List.of("cd1a2a9", "c597d6f5");
 
     @Test
     @DefaultTier
-    void a_state_directory_of_format_2_still_opens() throws Exception {
-        unpackAndVerify(FORMAT_2);
+    void the_state_directory_of_the_latest_release_still_opens() throws Exception {
+        unpackAndVerify(LATEST);
     }
 
     @ParameterizedTest
@@ -37,7 +41,7 @@ class StoredStateTest {
     @ParameterizedTest
     @MethodSource("releasesWithBackup")
     void a_backup_of_a_release_still_restores(RecordedRelease release) throws Exception {
-        try (RunningCarrel carrel = StoredState.prepared()) {
+        try (RunningCarrel carrel = preparedFor(release)) {
 
             String backup = release.file(StoredState.BACKUP).toAbsolutePath().toString();
             Path passphrase = StoredState.writePassphrase(carrel.state());
@@ -52,7 +56,7 @@ class StoredStateTest {
 
     static List<RecordedRelease> otherReleases() throws Exception {
         return RecordedRelease.with(StoredState.ARCHIVE).stream()
-                .filter(release -> !release.equals(FORMAT_2))
+                .filter(release -> !release.equals(LATEST))
                 .toList();
     }
 
@@ -60,8 +64,13 @@ class StoredStateTest {
         return RecordedRelease.with(StoredState.BACKUP);
     }
 
+    private static RunningCarrel preparedFor(RecordedRelease release) throws Exception {
+        assumeTrue(IS_ROOT || USABLE_WITHOUT_ROOT.contains(release.name()), "needs root");
+        return StoredState.prepared();
+    }
+
     private static void unpackAndVerify(RecordedRelease release) throws Exception {
-        try (RunningCarrel carrel = StoredState.prepared()) {
+        try (RunningCarrel carrel = preparedFor(release)) {
             String archive = release.file(StoredState.ARCHIVE).toString();
             // Root keeps the recorded owners; any other user becomes the owner of all files.
             StoredState.run(new ProcessBuilder(
@@ -77,7 +86,7 @@ class StoredStateTest {
 
     private static void startAndVerify(RunningCarrel carrel, RecordedRelease release) throws Exception {
         RecordingDirectory.redirectLinks(carrel.state());
-        if (!System.getProperty("user.name").equals("root")) { // Only root can start a cluster node.
+        if (!IS_ROOT) { // Only root can start a cluster node.
             Path settings = carrel.state().resolve("carrel.yaml");
             Files.writeString(settings, Files.readString(settings).replace(StoredState.CLUSTER_SETTINGS, ""));
         }
@@ -85,15 +94,26 @@ class StoredStateTest {
         try (SimpleHttp http = new SimpleHttp(carrel.portal())) {
             for (Check check :
                     StoredState.JSON.readValue(release.file(StoredState.CHECKS).toFile(), Check[].class))
-                check.verify(http);
+                check.await(http);
         }
-        for (String app : carrel.get("admin", "/api/v1/published").findValuesAsText("app"))
-            carrel.start("admin", app, "default");
-        // The app prints the file in the user's home directory when it starts.
-        String session = carrel.start("ada", "reader", "default").get("id").asText();
-        assertThat(carrel.send("ada", "GET", "/api/v1/sessions/" + session + "/logs", "")
+
+        assertThat(carrel.outputText()).doesNotContain("damaged");
+        List<String> apps = carrel.get("admin", "/api/v1/apps").get("items").findValuesAsText("id");
+        assertThat(apps).contains("reader");
+        for (String app : apps) {
+            if (app.equals(StoredState.PUBLISHED_PAGES)) carrel.start("admin", app, "default");
+            if (app.startsWith("reader")) assertPrintsStoredFile(carrel, app);
+        }
+    }
+
+    /// Each of these apps prints a file from a home, a group folder or an app's storage when it starts.
+    private static void assertPrintsStoredFile(RunningCarrel carrel, String app) throws Exception {
+        String id = carrel.start("ada", app, "default").get("id").asText();
+        assertThat(carrel.send("ada", "GET", "/api/v1/sessions/" + id + "/logs", "")
                         .body())
-                .as("A home directory that a release stored must still be there after an upgrade")
+                .as("The file that %s reads must still be there after an upgrade", app)
                 .contains(StoredState.HOME_FILE_TEXT);
+        carrel.send("ada", "DELETE", "/api/v1/sessions/" + id, "");
+        carrel.awaitState("ada", id, "ended");
     }
 }

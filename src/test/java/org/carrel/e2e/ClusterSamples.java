@@ -1,0 +1,77 @@
+package org.carrel.e2e;
+
+import static org.carrel.e2e.RunningRelease.API;
+import static org.carrel.e2e.RunningRelease.DIRECTORY;
+import static org.carrel.e2e.RunningRelease.json;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.carrel.support.Await;
+import org.carrel.support.FreePort;
+import org.carrel.support.Pebble;
+
+/// Makes a release store one of everything about nodes, revisions and certificates.
+record ClusterSamples(RunningRelease release) {
+    void store() {
+        assertAll(
+                this::storeNodeMetadata,
+                this::storeReplicaAndRevokedNode,
+                this::storeRevision,
+                ClusterSamples::storeCertificate);
+    }
+
+    private void storeNodeMetadata() throws Exception {
+        release.send("POST", "/nodes/n1/metadata", release.admin(), "{'set':{'rack':'r7'}}");
+        release.expect("node metadata", "/nodes/n1/metadata", release.admin(), 200, "'rack':'r7'");
+    }
+
+    private void storeReplicaAndRevokedNode() throws Exception {
+        String settings = """
+                node: {name: n2}
+                cluster: {key: %s, address: 127.0.0.1, door: %d, port: %d, peers: ['127.0.0.1:%s'], mdns: 'off'}
+                homes: {replicas: {every: 5s, free-percent: 0}}
+                apps:
+                  remote: %s""".formatted(
+                        DIRECTORY.resolve("key"),
+                        FreePort.next(),
+                        FreePort.next(),
+                        release.carrel.environment.get("CARREL_CLUSTER_DOOR"),
+                        StubApp.settings("files: true, "));
+        try (RunningCarrel second = RunningCarrel.prepared(settings, "--end-sessions")) {
+            second.program = StoredState.releasedProgram();
+            second.environment.putAll(release.clockVariables());
+            second.startAgain();
+            Await.until(
+                    "the nodes have met", () -> "up".equals(second.nodeStates().get("n1")));
+            second.startAt("n2", "ben", "remote", "default");
+            release.writeFile("ben", "thesis.txt", "by ben");
+            release.http.await(API + "/homes/ben", release.admin(), json("'n1'"));
+            release.post("/nodes/n2/forget", "{'revoke':true}");
+        }
+        release.expect("a revoked node", "/shut-out", "'name':'n2'");
+    }
+
+    private void storeRevision() throws Exception {
+        release.command("apply", "--yes");
+        release.expect("a revision", "/revisions/status", "'state':'active'");
+    }
+
+    /// The certificate authority cannot run in the year 2100, so another instance orders the certificate.
+    private static void storeCertificate() throws Exception {
+        try (RunningCarrel other = RunningCarrel.prepared("hosts: [r.lab.localhost]\n", "--end-sessions");
+                Pebble pebble = Pebble.start(other.state(), other.port, Duration.ofDays(90))) {
+            other.program = StoredState.releasedProgram();
+            other.enableTls("tls: {acme: " + pebble.settingsYaml() + "}\n");
+            other.startAgain();
+            Path store = other.state().resolve("n/store");
+            RunningCarrel.await("a certificate", () -> Files.exists(store.resolve("acme-certificates.jsonl")));
+            other.stop();
+            try (var files = Files.newDirectoryStream(store, "acme-*")) {
+                for (Path file : files)
+                    Files.move(file, DIRECTORY.resolve("n/store").resolve(file.getFileName()));
+            }
+        }
+    }
+}
