@@ -61,10 +61,24 @@ script() {
 
 need_root() { is_root || die "the scenario $scenario must be run as root"; }
 
-need_release() { build_release "$ROOT" "$1"; } # $1: commit
+# The releases to upgrade from, newest first. The variable CARREL_TEST_RELEASE selects others.
+RELEASES=${CARREL_TEST_RELEASE:-16089a64 c597d6f5}
 
-# The release to upgrade from. The variable CARREL_TEST_RELEASE selects another one.
-LAST_RELEASE=${CARREL_TEST_RELEASE:-c597d6f5}
+# Runs test classes once for each release, or with --small only for the newest one.
+from_each_release() { # $1: classes, which get from=DIRECTORY
+    for release in $(size "$RELEASES" "${RELEASES%% *}"); do
+        build_release "$ROOT" "$release"
+        junit "$1" "from=$older"
+        keep_class_logs "$release"
+    done
+}
+
+# The next run of the same classes overwrites their logs.
+keep_class_logs() { # $1: the name of this run
+    for log in "$CLASS_LOGS"/*Test-output.txt; do
+        [ ! -f "$log" ] || cp "$log" "${log%-output.txt}-$1-output.txt"
+    done
+}
 
 need_parameter() { # $1: key, $2: what to supply
     case $parameters in *" -Dcarrel.$1="*) return 0 ;; esac
@@ -170,10 +184,7 @@ on_each_engine() { # the command, which gets engine=NAME as its last argument
         start_cluster "$each_engine"
         "$@" "engine=$each_engine"
         stop_cluster
-        # The run on the next engine overwrites the class logs.
-        for log in "$CLASS_LOGS"/*Test-output.txt; do
-            [ ! -f "$log" ] || cp "$log" "${log%-output.txt}-$each_engine-output.txt"
-        done
+        keep_class_logs "$each_engine"
     done
 }
 

@@ -23,11 +23,11 @@ scenario_upgrades() { junit UpgradePagesTest,HotRestartTest "pages=$(size 50 2)"
 # Upgrade each of three nodes five times while their sessions are in use.
 scenario_rolling_upgrade() { junit RollingUpgradeTest nodes=3 "rounds=$(size 5 1)"; }
 
-# Upgrade three nodes from the last release under open pages, and revoke rights while versions are mixed.
-scenario_upgrade_from_release() { need_release "$LAST_RELEASE" && junit ClusterInUseTest,MixedVersionsTest "from=$older"; }
+# Upgrade three nodes from each release under open pages, and revoke rights while versions are mixed.
+scenario_upgrade_from_release() { from_each_release ClusterInUseTest,MixedVersionsTest; }
 
-# Let an upgrade from the last release fail, repeat it, and check that going back is refused.
-scenario_downgrade() { need_release "$LAST_RELEASE" && junit BackAndForthTest "from=$older"; }
+# Let an upgrade from each release fail, repeat it, and try to go back.
+scenario_downgrade() { from_each_release BackAndForthTest; }
 
 # Add a machine with `carrel join --start` and the init script, with a missing package and with failures halfway.
 scenario_join_start() { junit JoinStartTest; }
@@ -377,6 +377,7 @@ scenario_feature_removal() { junit FeatureRemovalTest; }
 scenario_record_release() {
     need_root
     need_parameter release 'the name of the new directory in src/test/resources/compatibility'
+    need_packages python3-werkzeug python3-pip
     "$ROOT/carrel" build
     junit InterfacesTest,ServerInterfacesTest,StoredStateRecorder "from=$ROOT"
 }

@@ -24,8 +24,9 @@ import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
-/// The scenario `downgrade`: on one node, an upgrade from an older version fails, a second upgrade succeeds, and the
-/// older version is then refused (ADR 59). The parameter `from` is a built checkout of the older version.
+/// The scenario `downgrade`: on one node, an upgrade from an older version fails, and a second upgrade succeeds.
+/// A version without the replicated store is then refused (ADR 59), and a later one can take over again. The parameter
+/// `from` is a built checkout of the older version.
 @LongScenario("downgrade")
 @Needs({Needs.Thing.ROOT, Needs.Thing.PERL})
 class BackAndForthTest {
@@ -42,7 +43,7 @@ class BackAndForthTest {
     private SimpleHttp http;
 
     @Test
-    void a_failed_upgrade_changes_nothing_and_a_successful_upgrade_cannot_be_undone() throws Exception {
+    void a_failed_upgrade_changes_nothing_and_going_back_restores_no_removed_user() throws Exception {
         try (RunningCarrel node = RunningCarrel.prepared("apps:\n  desk: " + StubApp.settings("files: true, "));
                 SimpleHttp client = new SimpleHttp(node.portal())) {
             carrel = node;
@@ -56,6 +57,7 @@ class BackAndForthTest {
             assertSessionsAndTokensWork();
             Path thesis = Files.writeString(carrel.state().resolve("n/homes/ada/thesis"), "chapter 1");
 
+            boolean hasStore = Files.exists(carrel.state().resolve("n/store/users.jsonl"));
             upgradeFailsAfterItHasImportedTheState();
             // The second upgrade must not use what the first one imported.
             removeUser("kim");
@@ -65,10 +67,12 @@ class BackAndForthTest {
             removeUser("lea");
             assertSessionsAndTokensWork();
 
-            olderVersionCannotTakeOver();
-            assertSessionsAndTokensWork();
-
-            olderVersionCannotStart();
+            if (hasStore) goBackAndUpgradeAgain();
+            else {
+                olderVersionCannotTakeOver();
+                assertSessionsAndTokensWork();
+                olderVersionCannotStart();
+            }
             assertSessionsAndTokensWork();
             assertThat(thesis).hasContent("chapter 1");
             assertThat(publisher.liveStatus(app).get("version").asInt()).isOne();
@@ -93,6 +97,14 @@ class BackAndForthTest {
         assertThat(carrel.health()).isEqualTo(200);
         assertThat(ProcessHandle.of(carrel.pid())).isPresent();
         assertThat(storedFiles()).containsAllEntriesOf(before);
+    }
+
+    private void goBackAndUpgradeAgain() throws Exception {
+        carrel.trackSuccessor(printed("the older version's upgrade", carrel.tryUpgradeTo(OLDER))
+                .output());
+        removeUser("max");
+        assertSessionsAndTokensWork();
+        carrel.upgrade();
     }
 
     private void olderVersionCannotTakeOver() throws Exception {
