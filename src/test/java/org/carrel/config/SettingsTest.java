@@ -303,6 +303,7 @@ class SettingsTest {
                     cpu: 0.2
                     idle: 1h
                     idle-warning: 10m
+                    terminal-idle: 3h
                     max-life: 2d
                     start-timeout: 90s
                     resume-window: 90s
@@ -485,7 +486,7 @@ class SettingsTest {
                                                         new IdlePolicy(
                                                                 Optional.of(Duration.ofHours(1)),
                                                                 Duration.ofMinutes(10),
-                                                                Optional.of(Duration.ofDays(2))),
+                                                                Optional.of(Duration.ofDays(2)), false, Optional.of(Duration.ofHours(3))),
                                                         Duration.ofSeconds(90),
                                                         Optional.of(Duration.ofSeconds(90)),
                                                         new App.Where(Map.of("gpu", "a100"), Optional.of(true)),

@@ -10,7 +10,7 @@ import org.carrel.domain.session.MemoryKill;
 /// Finds the kills in successive readings of one session's memory counters. This class is thread-safe.
 final class MemoryHistory {
     /// A killed process takes a moment to exit. A session that lives longer than this has survived the kill.
-    static final Duration EXIT_TIME = Duration.ofSeconds(3);
+    private static final Duration EXIT_TIME = Duration.ofSeconds(3);
 
     /// Two readings are kept, because one can fall between the hit of a limit and the kill.
     private List<MemoryCounters> readings = List.of(MemoryCounters.NONE);

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.cluster.view.Sample;
 import org.carrel.domain.app.Quota;
+import org.carrel.domain.idle.ActivitySignals;
+import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.quota.GroupRule;
@@ -104,7 +107,14 @@ class IdleSessionsTest {
         }
     }
 
-    private static Session startWithTerminalCommand(AgentFixture bench, Agent agent) throws Exception {
+    @Test
+void a_short_terminal_idle_does_not_shorten_the_idle_timeout() {
+IdlePolicy policy = new IdlePolicy(Optional.of(Duration.ofHours(2)), Duration.ZERO, Optional.empty(), false, Optional.of(Duration.ofMinutes(1)));
+Duration hour = Duration.ofHours(1);
+assertThat(IdleDecision.decide(policy, new ActivitySignals(hour, hour, 0, false, 0, hour, true), Instant.EPOCH)).isInstanceOf(IdleVerdict.Keep.class);
+}
+
+private static Session startWithTerminalCommand(AgentFixture bench, Agent agent) throws Exception {
         Session session = bench.startAndAwaitReady(agent, "ada", "desk");
         awaitReadyInJournal(bench, session);
         bench.machine.processes.values().forEach(it -> it.runsTerminalCommand = true);
