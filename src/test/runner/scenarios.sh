@@ -39,7 +39,7 @@ scenario_booted_service() {
 }
 
 # Exhaust the memory of a session, of carrel.slice and of the whole machine on a booted Linux.
-scenario_booted_memory() { junit 'BootedMachineTest#the_kernels_counters*'; }
+scenario_booted_memory() { junit BootedMachineTest#the_kernels_counters_tell_which_memory_limit_was_reached; }
 
 # ---- Machines and networks fail
 

@@ -48,8 +48,8 @@ public record Cgroup(Path directory) {
         // The kernel counts a hit before the kill. Reading in the opposite order never shows a kill without its hit.
         OptionalLong kills = counter(directory.resolve(isV1() ? "memory.oom_control" : "memory.events"), "oom_kill");
         Level own = level();
-        return hasMemoryController()
-                ? Optional.of(new MemoryCounters(kills.orElse(0), own, enclosing()))
+        return kills.isPresent() && hasMemoryController()
+                ? Optional.of(new MemoryCounters(kills.getAsLong(), own, enclosing()))
                 : Optional.empty();
     }
 

@@ -486,7 +486,9 @@ class SettingsTest {
                                                         new IdlePolicy(
                                                                 Optional.of(Duration.ofHours(1)),
                                                                 Duration.ofMinutes(10),
-                                                                Optional.of(Duration.ofDays(2)), false, Optional.of(Duration.ofHours(3))),
+                                                                Optional.of(Duration.ofDays(2)),
+                                                                false,
+                                                                Optional.of(Duration.ofHours(3))),
                                                         Duration.ofSeconds(90),
                                                         Optional.of(Duration.ofSeconds(90)),
                                                         new App.Where(Map.of("gpu", "a100"), Optional.of(true)),

@@ -266,7 +266,9 @@ final class Cgroups {
             try {
                 Files.createDirectories(group);
                 limit(hierarchy.controller(), group, limits);
-                procsFiles.add(group.resolve("cgroup.procs")); allowEntering(hierarchy.base()); allowEntering(group);
+                procsFiles.add(group.resolve("cgroup.procs"));
+                allowEntering(hierarchy.base());
+                allowEntering(group);
             } catch (IOException e) {
                 log.warn(
                         "could not create the session's cgroup session={} group={} reason={}", id, group, e.toString());
@@ -276,10 +278,11 @@ final class Cgroups {
     }
 
     /// The unprivileged part of Carrel reads the memory counters, which a strict umask of root would prevent.
-private static void allowEntering(Path group) throws IOException {
-SessionDirectory.chmod(group, ((int) Files.getAttribute(group, "unix:mode") & 07777) | 0111); }
+    private static void allowEntering(Path group) throws IOException {
+        SessionDirectory.chmod(group, ((int) Files.getAttribute(group, "unix:mode") & 07777) | 0111);
+    }
 
-private void limit(String controller, Path group, ResourceLimits limits) throws IOException {
+    private void limit(String controller, Path group, ResourceLimits limits) throws IOException {
         boolean memory = limits.memoryBytes() > 0;
         boolean share = limits.cpuShare() > 0;
         boolean quota = limits.cpuMillis() > 0;

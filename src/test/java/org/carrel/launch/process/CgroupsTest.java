@@ -167,15 +167,16 @@ class CgroupsTest {
 
     @Test
     void other_users_can_reach_the_counters_despite_a_strict_umask() throws Exception {
-group("");
-Path session = group("carrel/" + ID);
-for (Path each : List.of(session, session.getParent())) SessionDirectory.chmod(each, 0700);
-cgroupsV2("/").create(ID, LIMITS);
-for (Path each : List.of(session, session.getParent())) assertThat((int) Files.getAttribute(each, "unix:mode") & 0777).isEqualTo(0711);
-}
+        group("");
+        Path session = group("carrel/" + ID);
+        for (Path each : List.of(session, session.getParent())) SessionDirectory.chmod(each, 0700);
+        cgroupsV2("/").create(ID, LIMITS);
+        for (Path each : List.of(session, session.getParent()))
+            assertThat((int) Files.getAttribute(each, "unix:mode") & 0777).isEqualTo(0711);
+    }
 
-@Test
-void in_cgroup_v2_one_group_has_all_limits() throws Exception {
+    @Test
+    void in_cgroup_v2_one_group_has_all_limits() throws Exception {
         group("");
         group("carrel.service", "17");
         Path group = Files.createDirectories(temporary.resolve("carrel").resolve(ID.value()));

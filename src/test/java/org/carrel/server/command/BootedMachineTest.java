@@ -155,7 +155,13 @@ class BootedMachineTest {
             machine.run("systemctl set-property --runtime carrel.slice MemoryMax=64M");
             assertThat(exhaustMemory(machine, "large")).endsWith("all sessions together reached their limit of 64 MiB");
             machine.run("systemctl set-property --runtime carrel.slice MemoryMax=4G");
-            assertThat(exhaustMemory(machine, "large")).endsWith("the machine's memory was exhausted");
+            // A file takes most of the memory, because User-mode Linux cannot map that much into one process.
+            machine.run(
+                    "mount -t ramfs ballast /mnt; head -c $(awk '/MemAvailable/ {print $2 - 150000}' /proc/meminfo)K"
+                            + " /dev/zero >/mnt/ballast");
+            assertThat(exhaustMemory(machine, "large"))
+                    .as("%s", machine.run("umount /mnt; dmesg | tail"))
+                    .endsWith("the machine's memory was exhausted");
 
             machine.run("systemctl set-property --runtime carrel-" + survivor + ".scope MemoryMax=infinity");
             assertThat(awaitText(machine, "/api/v1/troubles", "without their memory limit: taker"))

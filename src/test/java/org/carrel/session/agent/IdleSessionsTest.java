@@ -108,13 +108,19 @@ class IdleSessionsTest {
     }
 
     @Test
-void a_short_terminal_idle_does_not_shorten_the_idle_timeout() {
-IdlePolicy policy = new IdlePolicy(Optional.of(Duration.ofHours(2)), Duration.ZERO, Optional.empty(), false, Optional.of(Duration.ofMinutes(1)));
-Duration hour = Duration.ofHours(1);
-assertThat(IdleDecision.decide(policy, new ActivitySignals(hour, hour, 0, false, 0, hour, true), Instant.EPOCH)).isInstanceOf(IdleVerdict.Keep.class);
-}
+    void a_short_terminal_idle_does_not_shorten_the_idle_timeout() {
+        IdlePolicy policy = new IdlePolicy(
+                Optional.of(Duration.ofHours(2)),
+                Duration.ZERO,
+                Optional.empty(),
+                false,
+                Optional.of(Duration.ofMinutes(1)));
+        Duration hour = Duration.ofHours(1);
+        assertThat(IdleDecision.decide(policy, new ActivitySignals(hour, hour, 0, false, 0, hour, true), Instant.EPOCH))
+                .isInstanceOf(IdleVerdict.Keep.class);
+    }
 
-private static Session startWithTerminalCommand(AgentFixture bench, Agent agent) throws Exception {
+    private static Session startWithTerminalCommand(AgentFixture bench, Agent agent) throws Exception {
         Session session = bench.startAndAwaitReady(agent, "ada", "desk");
         awaitReadyInJournal(bench, session);
         bench.machine.processes.values().forEach(it -> it.runsTerminalCommand = true);
