@@ -16,11 +16,11 @@ done
 # RStudio deletes the session when the user quits R.
 [ -n "$latest" ] || exit 0
 
-# A forced suspension claims success even on a full disk (RSuspend.cpp). However, each save writes `rversion` first,
-# and replaces `environment` only when that file is complete.
+# A forced suspension claims success even on a full disk (RSuspend.cpp). However, each save writes its time and
+# `rversion` first, and replaces `environment` only when that file is complete.
 saved=${latest%/properites/*}/suspended-session-data
 if [ "$(head -c 1 "$latest")" = 0 ] && [ -s "$saved/environment" ] && [ -s "$saved/rversion" ] &&
-    ! [ "$saved/rversion" -nt "$saved/environment" ]; then
+    ! [ "$saved/rversion" -nt "$saved/environment" ] && ! [ "${latest%/*}/suspend_timestamp" -nt "$saved/environment" ]; then
     echo "carrel: the workspace was saved ($(stat -c %s "$saved/environment") bytes)"
 else
     echo "carrel: the workspace was not saved"

@@ -118,7 +118,7 @@ sub suspend_now {
     property(suspend_timestamp => POSIX::strftime('%Y-%m-%dT%H:%M:%S', gmtime));
     my $saved = "$directory/suspended-session-data";
     mkdir $saved;
-    spurt("$saved/rversion", $ENV{RSTUDIO_DEFAULT_R_VERSION});
+    spurt("$saved/rversion", $ENV{RSTUDIO_DEFAULT_R_VERSION}) if !-e "$saved/rversion" || unlink "$saved/rversion";
     write_variables("$saved/environment_vars");
     spurt("$saved/libpaths", $library_paths);
     # A failure to save is not reported (RSuspend.cpp).

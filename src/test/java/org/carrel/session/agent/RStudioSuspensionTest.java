@@ -207,7 +207,6 @@ class RStudioSuspensionTest {
         start();
         keepAndStop("earlier");
         start().value("x");
-        // Like a full disk, this lets R rewrite its small files but not add a new one.
         Files.setAttribute(saved(), "unix:mode", 0555);
         assertThat(keepAndStop("later").workspace()).contains(Workspace.LOST);
     }
