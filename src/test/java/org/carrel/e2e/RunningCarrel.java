@@ -120,7 +120,7 @@ public final class RunningCarrel implements AutoCloseable {
     /// Starts `carrel up` with the users ada, ben and admin, and an empty `apps` directory.
     /// @param settings additional lines for `carrel.yaml`
     /// @param extraArguments additional command-line arguments
-    static RunningCarrel up(String settings, String... extraArguments) throws Exception {
+    public static RunningCarrel up(String settings, String... extraArguments) throws Exception {
         RunningCarrel carrel = prepared(settings, extraArguments);
         carrel.startAgain();
         return carrel;

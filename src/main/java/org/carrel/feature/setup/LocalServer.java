@@ -2,11 +2,8 @@ package org.carrel.feature.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.BindException;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +25,6 @@ import org.carrel.web.api.RevisionStatus;
 /// @param previous the addresses on which Carrel listened before the setup, or none if the old settings are invalid
 record LocalServer(
         Settings settings, List<Settings.Listen> previous, FeatureSet features, CommandEnvironment environment) {
-    private static final String TEST_SESSION = "setup-test";
-
     static SystemService requireService() throws IOException {
         if (!Privileges.isRoot()) throw new IOException("only root can set up a server; run: sudo carrel setup");
         return SystemService.ofThisMachine()
@@ -70,20 +65,6 @@ record LocalServer(
         }
     }
 
-    /// Starts a session as the user of the local socket, waits until it is ready, and stops it.
-    void testApp(String app) throws IOException {
-        // The session's address is useless once the session has stopped.
-        PrintStream discarded = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        run(
-                discarded,
-                "could not start the app " + app + "; see the guide page troubleshooting.md",
-                "start",
-                app,
-                "--name",
-                TEST_SESSION);
-        run(discarded, "could not stop the test session", "stop", app, "--name", TEST_SESSION, "--yes");
-    }
-
     /// Starts or reloads the service, and waits until it responds. Sessions keep running.
     void reload() throws IOException, InterruptedException {
         SystemService service = requireService();
@@ -116,13 +97,9 @@ record LocalServer(
     }
 
     private void run(String failure, String... arguments) throws IOException {
-        run(environment.out(), failure, arguments);
-    }
-
-    private void run(PrintStream output, String failure, String... arguments) throws IOException {
         // Root's own variables and saved token could refer to another server.
         CommandEnvironment local = new CommandEnvironment(
-                output,
+                environment.out(),
                 environment.err(),
                 Map.of(),
                 Path.of("/nonexistent"),

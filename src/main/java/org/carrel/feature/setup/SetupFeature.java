@@ -9,7 +9,7 @@ import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 
-/// Provides `carrel setup`. The feature does nothing in a running server.
+/// Provides `carrel setup`, and the REST route with which that command tests an app.
 public final class SetupFeature implements Feature {
     @Override
     public List<Subcommand> commands(FeatureSet features) {
@@ -22,6 +22,6 @@ public final class SetupFeature implements Feature {
 
     @Override
     public Startup open(NodeContext node) {
-        return _ -> {};
+        return running -> running.web().addRoutes(new TestSessionResources(running.placements()).routes());
     }
 }

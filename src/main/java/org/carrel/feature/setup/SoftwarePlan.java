@@ -50,14 +50,14 @@ record SoftwarePlan(
     }
 
     /// A session of RStudio is ready only after its R has started.
-    private void testRStudio(LocalServer server) throws IOException {
+    private void testRStudio(LocalServer server) throws IOException, InterruptedException {
         boolean isRestricted = Software.RSTUDIO
                 .findApp(apps)
                 .filter(app -> app.attachment().isPresent() || !app.audience().isEverybody())
                 .isPresent();
         if (isRestricted)
             progress.accept("Skipped, because only certain users can start the app. Test it in the portal.");
-        else server.testApp(Software.RSTUDIO.app);
+        else new TestSession(server.client(), Software.RSTUDIO.app).run();
     }
 
     private void install(List<String> packages) throws IOException, InterruptedException {
