@@ -47,7 +47,9 @@ enum Software {
     static List<String> packages(List<Software> chosen) {
         List<String> packages = new ArrayList<>();
         if (chosen.contains(R)) packages.addAll(SystemPackages.SHINY);
-        if (chosen.contains(JUPYTER)) packages.addAll(List.of("jupyter-notebook", "python3-ipykernel"));
+        // The terminal of Debian 12's notebook needs node-xterm; see terminal.py.
+        if (chosen.contains(JUPYTER))
+            packages.addAll(List.of("jupyter-notebook", "python3-ipykernel", "python3-pip", "node-xterm", "git"));
         if ((chosen.contains(R) || chosen.contains(RSTUDIO)) && chosen.contains(JUPYTER))
             packages.add("r-cran-irkernel");
         return packages;

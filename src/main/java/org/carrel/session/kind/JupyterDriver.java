@@ -43,8 +43,8 @@ public final class JupyterDriver implements KindDriver {
 
     static final String CONFIGURATION = "jupyter_config.py";
 
-    private static final String HOME_SETUP = String.join(
-            "", BundledFiles.read("/session/kind/jupyter/", List.of("home.py")).values());
+    private static final String FUNCTIONS = String.join(
+            "", new TreeMap<>(BundledFiles.read("/session/kind/jupyter/", List.of("home.py", "terminal.py"))).values());
     private static final String FIND_JUPYTER = "find-jupyter.sh";
     private static final Map<String, String> FIND_JUPYTER_FILES =
             BundledFiles.read("/session/kind/jupyter/", List.of(FIND_JUPYTER));
@@ -160,7 +160,7 @@ public final class JupyterDriver implements KindDriver {
     /// Unsupported settings are harmless, with one exception: a server without the socket setting would be
     /// unreachable, so the file makes that server exit.
     private static String configuration(App app, Site site, String socket) {
-        return HOME_SETUP
+        return FUNCTIONS
                 + """
                 from traitlets.config import Application
                 running = type(Application.instance())
@@ -198,6 +198,8 @@ public final class JupyterDriver implements KindDriver {
                 c.KernelManager.transport = 'ipc'
                 prepare_kernel_environment()
                 create_r_libraries()
+                if classic:
+                    repair_terminal(server.extra_static_paths)
                 """.formatted(
                                 pythonLiteral(site.secret().value()),
                                 pythonLiteral(site.prefix() + "/"),
