@@ -40,7 +40,7 @@ record ProxiedRequest(
     }
 
     private static boolean isPoll(RawRequest request, Destination.InSession destination, ProxyRules.Polls polls) {
-        return polls.paths().contains(destination.stripPrefix(request.path()))
+        return polls.includes(destination.stripPrefix(request.path()))
                 || request.hasHeader(polls.header(), polls.value());
     }
 

@@ -52,7 +52,8 @@ public record ProxyRules(
 
     /// Identifies the requests that a page sends without user activity. A request is a poll if either its path or
     /// its header matches.
-    /// @param paths the polling paths, as the workload sees them
+    /// @param paths the polling paths, without the session's prefix. A path that ends with a slash also matches all
+    ///     paths below it
     /// @param header the name of a header that marks a poll when it has the given value
     public record Polls(Set<String> paths, String header, String value) {
         public static final int MAX_PATHS = 16;
@@ -60,6 +61,11 @@ public record ProxyRules(
         public Polls {
             paths = Set.copyOf(paths);
             require(paths.size() <= MAX_PATHS, "at most " + MAX_PATHS + " polling paths are allowed");
+        }
+
+        public boolean includes(String path) {
+            for (String poll : paths) if (poll.endsWith("/") ? path.startsWith(poll) : path.equals(poll)) return true;
+            return false;
         }
     }
 

@@ -51,6 +51,10 @@ public final class JupyterDriver implements KindDriver {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /// An open JupyterLab page saves its layout about every ten seconds, even if nothing has changed.
+    private static final ProxyRules.Polls POLLS =
+            new ProxyRules.Polls(Set.of("/lab/api/workspaces/"), "Sec-Purpose", "prefetch");
+
     private static final String LAB = "jupyter-lab";
     private static final String NOTEBOOK = "jupyter-notebook";
     /// The directories of Anaconda and The Littlest JupyterHub, which are not on the `PATH` of system services.
@@ -90,7 +94,14 @@ public final class JupyterDriver implements KindDriver {
     @Override
     public ProxyRules rules() {
         // Send the public host name, because Jupyter compares it with the Referer and Origin headers.
-        return new ProxyRules(Prefix.KEEP, Host.PUBLIC);
+        return new ProxyRules(
+                Prefix.KEEP,
+                Host.PUBLIC,
+                Optional.empty(),
+                Set.of(),
+                Optional.of(POLLS),
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Override
