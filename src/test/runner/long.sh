@@ -94,6 +94,21 @@ need_conda() { # $1: directory in the cache; then packages of conda-forge
         micromamba create -y -q -p "$environment" --override-channels -c conda-forge "$@"
 }
 
+need_rstudio() {
+    need_parameter rstudio 'the path of rserver. Install RStudio Server from Posit first; no package registry has it'
+}
+
+# Installs the real editors, and runs a command with their paths as further arguments. RStudio is required unless the
+# parameter `editors` selects from jupyterlab, notebook, vscode and rstudio.
+with_editors() {
+    need_root
+    case $parameters in *' -Dcarrel.editors='*) ;; *) need_rstudio ;; esac
+    need_packages node-xterm python3-ipykernel python3-pip
+    need_conda jupyterlab jupyterlab
+    need_conda code-server code-server
+    "$@" "jupyter=$CACHE/jupyterlab/bin/jupyter-lab" "vscode=$CACHE/code-server/bin/code-server"
+}
+
 # Installs marimo without its dependency loro, which serving a notebook does not need and which some mirrors lack.
 need_marimo() {
     need_conda kinds-marimo python=3.13 pip click docutils itsdangerous jedi markdown msgspec narwhals packaging psutil \

@@ -193,10 +193,19 @@ scenario_engines_mixed() {
 
 # Compare a real RStudio Server with its test double. Supply rstudio=PATH_OF_RSERVER.
 scenario_rstudio() {
-    need_parameter rstudio 'the path of rserver. Install RStudio Server from Posit first; no package registry has it'
+    need_rstudio
     junit RStudioContractTest,RStudioInUseTest,RStudioTest,RStudioSuspensionTest,RStudioWorkspaceTest \
         "numbers=$(size 250000000 1000000)"
 }
+
+# Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
+scenario_editors() { with_editors junit EditorContractTest; }
+
+# Follow a class through several days on a server from `carrel setup`. The parameters are those of the scenario editors.
+scenario_ordinary_week() { with_editors junit OrdinaryWeekTest ${small:+origin=own}; }
+
+# Drain a node under a real RStudio Server, move the home, and resume over TLS. Supply rstudio=PATH_OF_RSERVER.
+scenario_rstudio_drain() { need_rstudio && junit RStudioDrainTest; }
 
 # Sign in, upload a file, survive a crash and reload a Shiny app, in Firefox and in Chromium.
 scenario_browsers() { need_packages firefox-esr && junit BrowsersTest; }

@@ -16,13 +16,13 @@ import java.nio.file.Path;
 
 /// Forwards a loopback port to the same port in a network namespace, so that browsers can reach it without changes to
 /// the host's network. This works because a socket belongs to the namespace of the thread that created it (setns(2)).
-final class NamespacePortForwarder implements AutoCloseable {
+public final class NamespacePortForwarder implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final int O_CLOEXEC = 0x80000;
 
     private final ServerSocket outside;
 
-    NamespacePortForwarder(Path namespace, int port) throws IOException {
+    public NamespacePortForwarder(Path namespace, int port) throws IOException {
         outside = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
         Thread.ofPlatform().daemon().start(() -> {
             enter(namespace);

@@ -3,7 +3,7 @@ package org.carrel.e2e;
 import com.microsoft.playwright.Page;
 
 /// Signs a user in to the portal in a browser.
-final class PortalSignInSteps {
+public final class PortalSignInSteps {
     private PortalSignInSteps() {}
 
     /// Signs in from `/sign-in`. The portal's `/` shows the same form, but starting there would make the wait for
@@ -21,7 +21,7 @@ final class PortalSignInSteps {
     }
 
     /// Submits the sign-in form that the page shows.
-    static void submit(Page page, String user) {
+    public static void submit(Page page, String user) {
         page.fill("input[name=user]", user);
         page.fill("input[name=password]", RunningCarrel.PASSWORD);
         page.keyboard().press("Enter");

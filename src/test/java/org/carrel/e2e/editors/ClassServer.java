@@ -1,0 +1,215 @@
+package org.carrel.e2e.editors;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.e2e.NamespacePortForwarder;
+import org.carrel.e2e.RunningCarrel;
+import org.carrel.support.Await;
+import org.carrel.support.Chromium;
+import org.carrel.support.ProgramJar;
+import org.carrel.support.TinyPackages;
+import org.carrel.web.api.ApiClient;
+import org.carrel.web.api.SessionInfo;
+
+/// One server as `carrel setup` leaves it, with an app for each [Editor] and a browser for its users.
+final class ClassServer implements AutoCloseable {
+    /// The port of `--https none`, which the test also needs on its own loopback interface.
+    private static final int PORT = 8080;
+
+    private static final String SETTINGS = "/etc/carrel/carrel.yaml";
+    /// A repository for R and pip that has the packages `own` and `course`.
+    static final String REPOSITORY = "/var/lib/packages";
+
+    final ScratchMachine machine = new ScratchMachine();
+    private final Playwright playwright = Chromium.playwright();
+    private final Browser browser = Chromium.launchShell(playwright);
+    private final Map<Editor, String> originalApps = new EnumMap<>(Editor.class);
+    private NamespacePortForwarder forwarder = new NamespacePortForwarder(machine.network(), PORT);
+
+    ClassServer() throws IOException {}
+
+    void setUp() throws Exception {
+        installPrograms();
+        new TinyPackages(machine.path(REPOSITORY)).add("own").add("course");
+        Files.writeString(
+                machine.path(SETTINGS),
+                Files.readString(Path.of("examples/carrel.yaml"))
+                        + "publishing: {cran: %1$s, pypi: %1$s}\n".formatted(REPOSITORY));
+        machine.run("carrel service install");
+        machine.run("carrel setup --yes --https none --admin admin --no-cluster --install r,jupyter"
+                + (Editor.selected().contains(Editor.RSTUDIO) ? ",rstudio" : ""));
+        addApp("notebook", "kind: jupyter\ncommand: [jupyter-notebook]\n");
+        addApp("code", "kind: vscode\n");
+        for (Editor editor : Editor.selected()) originalApps.put(editor, Files.readString(appFile(editor.app)));
+    }
+
+    private void installPrograms() throws Exception {
+        String carrel = ProgramJar.withScript(ProgramJar.java()).stream()
+                .collect(Collectors.joining("' '", "#!/bin/sh\nexec '", "' \"$@\"\n"));
+        Files.writeString(machine.path("/usr/local/bin/carrel"), carrel);
+        // The machine has no network, and the scenario has installed the packages that setup asks for.
+        machine.run("chmod 755 /usr/local/bin/carrel; rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/*");
+        for (String parameter : List.of("jupyter", "vscode", "rstudio"))
+            if (System.getProperty("carrel." + parameter) instanceof String program)
+                machine.run("ln -sf '" + program + "' /usr/local/bin/");
+    }
+
+    private Path appFile(String app) {
+        return machine.path("/etc/carrel/apps/" + app + "/carrel.yaml");
+    }
+
+    /// Adds or replaces an app, and waits until Carrel has read it.
+    void addApp(String app, String settings) throws Exception {
+        String description = UUID.randomUUID().toString();
+        Files.createDirectories(appFile(app).getParent());
+        Files.writeString(
+                appFile(app), settings.replaceAll("(?m)^description:.*\n", "") + "description: " + description + "\n");
+        Await.until(
+                "Carrel has read the app " + app,
+                () -> api().get("/api/v1/apps", JsonNode.class).toString().contains(description));
+    }
+
+    /// Gives the editor's app its original settings and these lines.
+    void configure(Editor editor, String settings) throws Exception {
+        addApp(editor.app, originalApps.get(editor) + settings);
+    }
+
+    /// Adds the package `course` to the app's environment.
+    void addCoursePackage(Editor editor) throws Exception {
+        boolean isR = editor.language == Language.R;
+        String file = isR ? "/run/renv.lock" : "/run/requirements.txt";
+        Files.writeString(machine.path(file), isR ? TinyPackages.renvLock("course") : "course==1.0\n");
+        // JupyterLab has its own Python, which the guide says to link into /opt/python.
+        String link = """
+                bin=$(dirname "$(readlink /usr/local/bin/jupyter-lab)")
+                version=$("$bin/python3" -V | cut -d' ' -f2)
+                mkdir -p /opt/python && ln -sfn "${bin%/*}" "/opt/python/$version"
+                """;
+        String build = "carrel environment " + editor.app + " " + file;
+        machine.run(editor == Editor.JUPYTERLAB ? link + build + " --for-version ${version%.*}" : build);
+    }
+
+    void removeCoursePackage(Editor editor) throws IOException {
+        api().delete("/api/v1/apps/" + editor.app + "/environments/"
+                + editor.language.name().toLowerCase(Locale.ROOT));
+    }
+
+    /// Imports a class list, and lets each student choose a password.
+    void enroll(List<String> users) throws Exception {
+        Files.writeString(
+                machine.path("/run/class.csv"),
+                users.stream()
+                        .map(user -> "%1$s,Müller %1$s,%1$s@uni.example\n".formatted(user))
+                        .collect(Collectors.joining("", "user,name,e-mail\n", "")));
+        machine.run("carrel user import /run/class.csv --yes");
+        for (String user : users)
+            try (Page page = browser.newPage()) {
+                page.navigate(api().post("/api/v1/users/" + user + "/invitation", Map.of(), JsonNode.class)
+                        .path("link")
+                        .asText());
+                page.fill("#password", RunningCarrel.PASSWORD);
+                page.keyboard().press("Enter");
+                page.waitForURL(url -> !url.contains("/invitation"));
+            }
+    }
+
+    static String gitAuthorOf(String user) {
+        return "Müller %1$s <%1$s@uni.example>".formatted(user);
+    }
+
+    /// Signs in with a new browser profile, and opens the editor.
+    /// @param query the options, such as `?size=large`
+    Sitting open(String user, Editor editor, Origin origin, String query) throws Exception {
+        Sitting sitting = Sitting.open(
+                browser, "http://" + origin.host + ":" + PORT + "/app/" + editor.app + query, user, editor);
+        assertThat(sitting.page.url()).contains(origin == Origin.OWN ? sitting.id + ".localhost" : "127.0.0.1");
+        return sitting;
+    }
+
+    /// Returns root's client for the REST API.
+    ApiClient api() {
+        return ApiClient.anonymous(new ServerAddress.Local(machine.path("/var/lib/carrel/agent/local.sock")));
+    }
+
+    ApiClient apiOf(String user) throws IOException {
+        ServerAddress address = ServerAddress.parse("http://localhost:" + PORT);
+        JsonNode token = ApiClient.withPassword(address, user, RunningCarrel.PASSWORD.toCharArray())
+                .post("/api/v1/tokens", Map.of("scopes", List.of("use")), JsonNode.class);
+        return ApiClient.withToken(address, token.path("token").asText());
+    }
+
+    SessionInfo session(String id) throws IOException {
+        return api().get("/api/v1/sessions/" + id, SessionInfo.class);
+    }
+
+    SessionInfo await(String id, String what, Predicate<SessionInfo> condition) throws Exception {
+        try {
+            Await.until(what, Sitting.TIMEOUT, () -> condition.test(session(id)));
+        } catch (AssertionError late) {
+            throw new AssertionError(late.getMessage() + ": " + session(id), late);
+        }
+        return session(id);
+    }
+
+    SessionInfo awaitEnd(String id) throws Exception {
+        return await(id, "the session ends", session -> session.state().equals("ended"));
+    }
+
+    void stop(String id) throws Exception {
+        api().delete("/api/v1/sessions/" + id);
+        awaitEnd(id);
+    }
+
+    /// Reads the kernel's counter in the session's control group, of version 1 or 2.
+    boolean hasMemoryKill(String id) throws IOException {
+        for (String line :
+                Files.readAllLines(machine.path("/proc/" + session(id).pid() + "/cgroup")))
+            for (String place :
+                    List.of("/sys/fs/cgroup/memory%s/memory.oom_control", "/sys/fs/cgroup%s/memory.events")) {
+                Path counters = Path.of(place.formatted(line.split(":")[2]));
+                if (line.contains(id) && Files.exists(counters))
+                    return !Files.readAllLines(counters).contains("oom_kill 0");
+            }
+        throw new AssertionError("the session has no memory controller");
+    }
+
+    void upgrade() throws Exception {
+        assertThat(machine.run("/etc/init.d/carrel reload")).contains("took over");
+    }
+
+    void reboot() throws Exception {
+        forwarder.close();
+        machine.run("/etc/init.d/carrel stop");
+        machine.reboot();
+        machine.run("/etc/init.d/carrel start");
+        forwarder = new NamespacePortForwarder(machine.network(), PORT);
+    }
+
+    @Override
+    public void close() throws Exception {
+        try (machine;
+                playwright;
+                browser;
+                NamespacePortForwarder _ = forwarder) {
+            machine.run("cat /var/log/carrel.log; find /var/lib/carrel -name log -type f -exec tail -v -n 30 {} +");
+            // The sessions' control groups would outlast the machine.
+            for (SessionInfo session : api().list("/api/v1/sessions?all=true", SessionInfo.class))
+                if (!session.state().equals("ended")) stop(session.id());
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package org.carrel.e2e.editors;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/// The real editors, and the clicks and keys with which a user works in each of them.
+public enum Editor {
+    JUPYTERLAB("jupyter", Language.PYTHON, "#jp-main-dock-panel .lm-TabBar-tab") {
+        @Override
+        Page openTerminal(Page page) {
+            // JupyterLab asks for the kernel of a restored notebook that was never saved.
+            page.addLocatorHandler(page.locator(".jp-Dialog:has-text('Select Kernel') .jp-mod-accept"), Locator::click);
+            launch(page, "Start a new terminal session");
+            return page;
+        }
+
+        @Override
+        void showTerminal(Page terminal) {
+            tab(terminal, "terminal").click();
+        }
+
+        @Override
+        Page openConsole(Page page) {
+            launch(page, "Python 3");
+            page.locator("#jp-main-statusbar").getByText("| Idle").waitFor();
+            return page;
+        }
+
+        @Override
+        void submit(Page console, String code) {
+            tab(console, "notebook").click();
+            console.locator(".jp-Notebook:visible .cm-content").last().fill(code);
+            console.keyboard().press("Shift+Enter");
+        }
+
+        private static void launch(Page page, String title) {
+            page.locator("#jp-main-dock-panel .lm-TabBar-addButton").click();
+            page.locator(".jp-LauncherCard[title^='" + title + "']:visible")
+                    .first()
+                    .click();
+        }
+
+        private static Locator tab(Page page, String icon) {
+            return page.locator("#jp-main-dock-panel .lm-TabBar-tab [data-icon='ui-components:" + icon + "']")
+                    .last();
+        }
+    },
+
+    /// The classic notebook, which `carrel setup` installs on Debian 12.
+    NOTEBOOK("notebook", Language.PYTHON, "#notebook_list .list_item") {
+        @Override
+        Page openTerminal(Page page) {
+            return create(page, "#new-terminal a");
+        }
+
+        @Override
+        Page openConsole(Page page) {
+            Page notebook = create(page, "#kernel-python3 a");
+            notebook.locator(".kernel_idle_icon").waitFor();
+            return notebook;
+        }
+
+        @Override
+        void submit(Page console, String code) {
+            console.locator(".cell .CodeMirror").last().click();
+            console.keyboard().insertText(code);
+            console.keyboard().press("Shift+Enter");
+        }
+
+        private static Page create(Page page, String item) {
+            page.click("#new-dropdown-button");
+            return page.waitForPopup(() -> page.click(item));
+        }
+    },
+
+    /// Without extensions, VS Code has no console, so code runs in its terminal.
+    VSCODE("code", Language.PYTHON, ".explorer-item") {
+        @Override
+        Page openTerminal(Page page) {
+            page.getByText("Yes, I trust the authors").click();
+            page.keyboard().press("Control+Shift+Backquote");
+            page.locator(".terminal.xterm.focus").waitFor();
+            return page;
+        }
+
+        @Override
+        void submit(Page console, String code) {
+            type(console, "python3 -c '" + code + "'");
+        }
+    },
+
+    RSTUDIO("rstudio", Language.R, "#rstudio_workbench_tab_console") {
+        @Override
+        Page openTerminal(Page page) {
+            return page;
+        }
+
+        @Override
+        void showTerminal(Page terminal) {
+            terminal.click("#rstudio_workbench_tab_terminal");
+        }
+
+        @Override
+        void submit(Page console, String code) {
+            console.click("#rstudio_workbench_tab_console");
+            console.locator("#rstudio_console_input textarea").focus();
+            console.keyboard().insertText(code);
+            console.keyboard().press("Enter");
+        }
+    };
+
+    final String app;
+    final Language language;
+    /// Selects an element that appears when the editor has loaded.
+    final String loaded;
+
+    Editor(String app, Language language, String loaded) {
+        this.app = app;
+        this.language = language;
+        this.loaded = loaded;
+    }
+
+    /// Returns all editors, or those that the parameter `editors` lists.
+    static List<Editor> selected() {
+        return System.getProperty("carrel.editors") instanceof String names
+                ? Stream.of(names.toUpperCase(Locale.ROOT).split(","))
+                        .map(Editor::valueOf)
+                        .toList()
+                : List.of(values());
+    }
+
+    /// @return the browser tab that has the terminal
+    abstract Page openTerminal(Page page);
+
+    void showTerminal(Page terminal) {}
+
+    /// @return the browser tab that has the console or notebook
+    Page openConsole(Page page) {
+        return page;
+    }
+
+    abstract void submit(Page console, String code);
+
+    void type(Page terminal, String command) {
+        showTerminal(terminal);
+        terminal.locator(".xterm:visible .xterm-helper-textarea").last().focus();
+        // Single keys are slow, but the classic notebook's terminal accepts nothing else.
+        if (this == NOTEBOOK) terminal.keyboard().type(command);
+        else terminal.keyboard().insertText(command);
+        terminal.keyboard().press("Enter");
+    }
+}
