@@ -27,6 +27,7 @@ import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.Sessions;
 import org.carrel.session.StartResult;
@@ -357,6 +358,9 @@ public record SessionResources(
         if (!apiCall.owns(session)) audit.note(auditEntry(EventType.LOG_READ, session, apiCall));
         List<String> printed =
                 past.isPresent() ? pastLogs.lastLines(session, lines) : sessions.log(session.id(), lines);
+        // After a restore, a session that ended recently is still listed, but only its archived log exists.
+        if (printed.isEmpty() && past.isEmpty() && session.state() instanceof SessionState.Ended)
+            printed = pastLogs.lastLines(session, lines);
         for (String line : printed) text.append(line).append('\n');
         // Browsers must never interpret a program's output as HTML.
         return Answer.of(200, "text/plain; charset=utf-8", text.toString().getBytes(StandardCharsets.UTF_8))
