@@ -51,7 +51,6 @@ class StoredStateRecorder {
             """.formatted(DIRECTORY)
             + app("writer", FILES, WRITE + " | tee ~/notes.txt ~/group-folders/team/notes.txt")
             + app("reader", FILES, "cat ~/notes.txt")
-            + app("reader-team", FILES, "cat ~/group-folders/team/notes.txt")
             + app("reader-data", FILES, "cat ~/group-folders/data/notes.txt")
             + app(
                     "reader-storage",

@@ -1,11 +1,13 @@
 package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.carrel.compatibility.RecordedRelease;
 import org.carrel.e2e.StoredState.Check;
 import org.carrel.support.Needs;
@@ -25,6 +27,10 @@ class StoredStateTest {
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
     /// Later recordings have revisions and group folders, which need root.
     private static final List<String> USABLE_WITHOUT_ROOT = List.of("cd1a2a9", "c597d6f5");
+    /// Each of these apps prints a file from a home, a group folder or an app's storage when it starts.
+    private static final List<String> READERS = List.of("reader", "reader-data", "reader-storage");
+    /// Backups leave out the snapshots of homes.
+    private static final List<String> NOT_RESTORED = List.of("an earlier version of a file");
 
     @Test
     @DefaultTier
@@ -50,7 +56,7 @@ class StoredStateTest {
                         carrel.command("restore", backup, "--passphrase-file", passphrase.toString(), "--yes");
                 assertThat(restored.status()).as(restored.output()).isZero();
             }
-            startAndVerify(carrel, release);
+            startAndVerify(carrel, release, NOT_RESTORED);
         }
     }
 
@@ -80,11 +86,16 @@ class StoredStateTest {
                     "--numeric-owner",
                     "-C",
                     carrel.state().toString()));
-            startAndVerify(carrel, release);
+            // Backups leave out writable folders, and the recorded cluster offers its folder to no session.
+            Path shared = carrel.state().resolve("n/homes/.folders/team/notes.txt");
+            boolean hasWritableFolder = Files.exists(shared);
+            startAndVerify(carrel, release, List.of());
+            if (hasWritableFolder) assertThat(shared).hasContent(StoredState.HOME_FILE_TEXT);
         }
     }
 
-    private static void startAndVerify(RunningCarrel carrel, RecordedRelease release) throws Exception {
+    private static void startAndVerify(RunningCarrel carrel, RecordedRelease release, List<String> skippedChecks)
+            throws Exception {
         RecordingDirectory.redirectLinks(carrel.state());
         if (!IS_ROOT) { // Only root can start a cluster node.
             Path settings = carrel.state().resolve("carrel.yaml");
@@ -92,9 +103,11 @@ class StoredStateTest {
         }
         carrel.startAgain();
         try (SimpleHttp http = new SimpleHttp(carrel.portal())) {
-            for (Check check :
-                    StoredState.JSON.readValue(release.file(StoredState.CHECKS).toFile(), Check[].class))
-                check.await(http);
+            Check[] checks =
+                    StoredState.JSON.readValue(release.file(StoredState.CHECKS).toFile(), Check[].class);
+            assertAll(Stream.of(checks)
+                    .filter(check -> !skippedChecks.contains(check.what()))
+                    .map(check -> () -> check.await(http)));
         }
 
         assertThat(carrel.outputText()).doesNotContain("damaged");
@@ -102,11 +115,10 @@ class StoredStateTest {
         assertThat(apps).contains("reader");
         for (String app : apps) {
             if (app.equals(StoredState.PUBLISHED_PAGES)) carrel.start("admin", app, "default");
-            if (app.startsWith("reader")) assertPrintsStoredFile(carrel, app);
+            if (READERS.contains(app)) assertPrintsStoredFile(carrel, app);
         }
     }
 
-    /// Each of these apps prints a file from a home, a group folder or an app's storage when it starts.
     private static void assertPrintsStoredFile(RunningCarrel carrel, String app) throws Exception {
         String id = carrel.start("ada", app, "default").get("id").asText();
         assertThat(carrel.send("ada", "GET", "/api/v1/sessions/" + id + "/logs", "")
