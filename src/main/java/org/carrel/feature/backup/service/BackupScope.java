@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.carrel.config.InstallationDefaults;
 import org.carrel.config.Settings;
 import org.carrel.launch.process.HomesStorage;
 import org.carrel.server.host.StateDirectory;
@@ -88,7 +89,10 @@ public final class BackupScope {
         } catch (AccessDeniedException onlyForRoot) {
             // Carrel cannot create entries in this directory either, so its only entries are those that root created
             // for it.
-            return Stream.of(StateDirectory.values()).map(it -> it.in(state)).toList();
+            return Stream.concat(
+                            Stream.of(StateDirectory.values()).map(it -> it.in(state)),
+                            Stream.of(InstallationDefaults.file(state)).filter(Files::exists))
+                    .toList();
         }
     }
 

@@ -23,6 +23,7 @@ import org.carrel.cluster.legacy.StoredUsers;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
+import org.carrel.config.InstallationDefaults;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
@@ -190,6 +191,8 @@ public final class NodeRestore implements AutoCloseable {
         FilesRestore restore = new FilesRestore(isKept, suffix, Privileges.isRoot(), trusted::contains);
         for (StateDirectory whole : REPLACED_WHOLE)
             restore.setAsideContent(whole.in(state)).ifPresent(formerState::add);
+        // The backup decides which defaults apply, and a backup of 0.10 or earlier lacks this file.
+        Files.deleteIfExists(InstallationDefaults.file(state));
         restoredFiles = restore.restore(from);
         settings = load();
         Path ledger = StateDirectory.LEDGER.in(settings);
