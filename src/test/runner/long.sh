@@ -64,11 +64,11 @@ need_root() { is_root || die "the scenario $scenario must be run as root"; }
 # The releases to upgrade from, newest first. The variable CARREL_TEST_RELEASE selects others.
 RELEASES=${CARREL_TEST_RELEASE:-16089a64 c597d6f5}
 
-# Runs test classes once for each release, or with --small only for the newest one.
-from_each_release() { # $1: classes, which get from=DIRECTORY
+# Runs a command once for each release, or with --small only for the newest one.
+from_each_release() { # the command, which gets from=DIRECTORY as its last argument
     for release in $(size "$RELEASES" "${RELEASES%% *}"); do
         build_release "$ROOT" "$release"
-        junit "$1" "from=$older"
+        "$@" "from=$older"
         keep_class_logs "$release"
     done
 }

@@ -24,10 +24,10 @@ scenario_upgrades() { junit UpgradePagesTest,HotRestartTest "pages=$(size 50 2)"
 scenario_rolling_upgrade() { junit RollingUpgradeTest nodes=3 "rounds=$(size 5 1)"; }
 
 # Upgrade three nodes from each release under open pages, and revoke rights while versions are mixed.
-scenario_upgrade_from_release() { from_each_release ClusterInUseTest,MixedVersionsTest; }
+scenario_upgrade_from_release() { from_each_release junit ClusterInUseTest,MixedVersionsTest; }
 
 # Let an upgrade from each release fail, repeat it, and try to go back.
-scenario_downgrade() { from_each_release BackAndForthTest; }
+scenario_downgrade() { from_each_release junit BackAndForthTest; }
 
 # Add a machine with `carrel join --start` and the init script, with a missing package and with failures halfway.
 scenario_join_start() { junit JoinStartTest; }
