@@ -20,6 +20,19 @@ clean_up_after_previous_r() (
     echo $((${exits:-0} + 1)) >exits
 )
 
+# On an overloaded machine, rserver gives up on an R that is still starting, and asks for another one. During a restart,
+# the previous R may need a moment to exit.
+await_previous_r() (
+    pid=$(cat "$CARREL_RSTUDIO_TMP/r.pid" 2>/dev/null) || return 0
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+        kill -0 "$pid" 2>/dev/null || return 0
+        sleep 1
+        pid=$(cat "$CARREL_RSTUDIO_TMP/r.pid")
+    done
+    return 1
+)
+
+await_previous_r || exit 0
 if [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then clean_up_after_previous_r; else /bin/sh "$carrel_base/resume.sh"; fi
 # A killed R leaves this flag set, and the next R does not write it before its first command.
 for carrel_flag in "$RSTUDIO_DATA_HOME"/sessions/active/session-*/properites/executing; do

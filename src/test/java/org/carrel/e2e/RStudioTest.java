@@ -84,6 +84,9 @@ class RStudioTest {
         for (RunningCarrel node : nodes)
             RunningCarrel.await("all see all", () -> node.nodeStates().equals(all));
         RunningCarrel gateway = nodes.get(2);
+        Path settings = directory.resolve("carrel-t-ada1/.config/rstudio");
+        RStudioServerDouble.makeDirectories("carrel-t-ada1", settings.getParent(), settings);
+        Files.writeString(settings.resolve("rstudio-prefs.json"), "{\"show_memory_usage\": false}\n");
         first = RStudioSessionClient.of(gateway, "ada", gateway.startAt("n1", "ada", "desk", "default"));
         poll = startLongPoll(first);
     }
@@ -91,9 +94,6 @@ class RStudioTest {
     /// Starts a long poll that lasts for the server's full timeout. Memory usage reports are disabled in the user's
     /// preferences, so that no event ends the poll early.
     private CompletableFuture<Integer> startLongPoll(RStudioSessionClient client) throws Exception {
-        Path settings = directory.resolve("carrel-t-ada1/.config/rstudio");
-        RStudioServerDouble.makeDirectories("carrel-t-ada1", settings.getParent(), settings);
-        Files.writeString(settings.resolve("rstudio-prefs.json"), "{\"show_memory_usage\": false}\n");
         RStudioPage page = client.page();
         page.initialize();
         page.value("\"all events so far\"");
