@@ -504,7 +504,7 @@ final class SessionStartup {
                 Optional<String> refusal = driver == null ? Optional.empty() : driver.refusal(record.served(), inject);
                 if (refusal.isPresent()) yield new ProbeResult.Refused(refusal.get());
                 yield status >= from && status <= to
-                        ? startBackend(record, inject)
+                        ? startBackend(workload.handle(), record, inject)
                         : new ProbeResult.NotReady("the app responded with HTTP status " + status);
             }
             case Probe.Greeting(var expectedPrefix, var bytes) ->
@@ -514,7 +514,14 @@ final class SessionStartup {
         };
     }
 
-    private ProbeResult startBackend(SessionRecord record, List<Header> inject) throws IOException {
+    private ProbeResult startBackend(Handle handle, SessionRecord record, List<Header> inject) throws IOException {
+        // An attached server starts another process for each request that it gives up on, so it gets no more requests.
+        if (agentContext.isAttached(handle)
+                && agentContext.suspensions().isSuspendingKind(record.kind())
+                && agentContext.inspect(handle) instanceof WorkloadStatus.Alive)
+            return agentContext.activity(handle).isPresent()
+                    ? new ProbeResult.Success()
+                    : new ProbeResult.BackendStarting();
         KindDriver driver = agentContext.kinds().get(record.kind());
         if (driver == null) return new ProbeResult.Success();
         return switch (driver.startBackend(record.served(), inject, agentContext.stateFiles(record))) {

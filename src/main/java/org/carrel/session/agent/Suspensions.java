@@ -22,7 +22,11 @@ record Suspensions(AgentContext agentContext) {
 
     /// Returns whether the session will try to save a workspace.
     boolean savesOnStop(SessionRecord record) {
-        return record.readyAt().isPresent() && driver(record.kind()).isPresent();
+        return record.readyAt().isPresent() && isSuspendingKind(record.kind());
+    }
+
+    boolean isSuspendingKind(KindId kind) {
+        return driver(kind).isPresent();
     }
 
     /// Adds what became of the workspace to the reason why a session was stopped. The session must have exited.
