@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -20,6 +21,7 @@ import org.carrel.domain.user.AccountId;
 public final class AssignmentStore {
     private static final int MAX_ASSIGNMENTS = 10_000;
     private static final int MAX_STUDENT_RECORDS = 200_000;
+    private static final int MAX_HOLDERS = 20_000;
 
     private static final RecordType<Assignment> ASSIGNMENTS = RecordType.of(
                     "assignments", Assignment.class, Assignment::merged, MAX_ASSIGNMENTS)
@@ -27,15 +29,29 @@ public final class AssignmentStore {
     private static final RecordType<StudentWork> WORK = RecordType.of(
                     "student-work", StudentWork.class, StudentWork::merged, MAX_STUDENT_RECORDS)
             .keptUntil(StudentWork::expires);
+    /// The accounts that have received an archive, which outlives its assignment. The value is always true.
+    private static final RecordType<Boolean> HOLDERS =
+            RecordType.of("collection-holders", Boolean.class, Boolean::logicalOr, MAX_HOLDERS);
 
     private final ReplicatedMap<Assignment> assignments;
     private final ReplicatedMap<StudentWork> work;
+    private final ReplicatedMap<Boolean> holders;
     private final InstantSource time;
 
     public AssignmentStore(ReplicatedStore store, InstantSource time) throws IOException {
         assignments = store.map(ASSIGNMENTS);
         work = store.map(WORK);
+        holders = store.map(HOLDERS);
         this.time = time;
+    }
+
+    /// Starts recording the holders of archives, including the archives that an earlier version has collected.
+    void trackHolders() {
+        assignments.subscribe((_, assignment) -> {
+            for (WorkCollection collection : assignment.collectionsAt(time.instant()))
+                if (collection.hasArchive())
+                    holders.merge(Map.of(collection.recipient().value(), true));
+        });
     }
 
     /// Returns the assignments that have not expired, including deleted ones.
@@ -56,9 +72,10 @@ public final class AssignmentStore {
     /// Returns the accounts that have or are about to receive an archive. Deleting an assignment or its course leaves
     /// the archives in place.
     Set<AccountId> archiveHolders() {
-        return all().flatMap(assignment -> assignment.collectionsAt(time.instant()).stream()
+        Stream<AccountId> current = all().flatMap(assignment -> assignment.collectionsAt(time.instant()).stream()
                         .filter(it -> it.hasArchive() || !assignment.deleted()))
-                .map(WorkCollection::recipient)
+                .map(WorkCollection::recipient);
+        return Stream.concat(current, holders.all().keySet().stream().map(AccountId::new))
                 .collect(Collectors.toSet());
     }
 

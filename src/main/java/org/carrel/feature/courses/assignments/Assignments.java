@@ -20,6 +20,7 @@ public final class Assignments {
     public static void start(NodeContext node, RunningNode running, AssignmentStore store, CourseRosters rosters) {
         Optional<AccountFiles> files = node.extensions.find(AccountFiles.class);
         if (files.isEmpty()) return;
+        store.trackHolders();
         node.extensions.provide(CollectedWork.class, store::archiveHolders);
         NodeName local = node.settings.node().name();
         ClusterServices cluster = running.cluster();

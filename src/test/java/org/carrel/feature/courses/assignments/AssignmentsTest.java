@@ -101,6 +101,16 @@ class AssignmentsTest {
     }
 
     @Test
+    void the_holder_of_an_earlier_archive_is_known_also_after_the_assignment_has_expired() throws Exception {
+        handOut();
+        advance(HOUR);
+        course.first.store.trackHolders();
+        advance(Duration.ofDays(401));
+        assertThat(course.first.store.all()).isEmpty();
+        assertThat(course.first.store.archiveHolders()).containsExactly(AssignmentFixture.account("lea"));
+    }
+
+    @Test
     void every_assignment_gets_a_new_folder_whatever_its_name() throws Exception {
         handOut();
         String earlier = folder;
