@@ -3,11 +3,10 @@ package org.carrel.feature.quotas.term;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -15,7 +14,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.carrel.base.Digests;
-import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.Durable;
 import org.carrel.base.file.OutgoingTransfer;
 
 /// Saves a user's archive as a compressed tar file, and verifies the file.
@@ -41,8 +40,9 @@ final class ArchiveFile {
             if (mayHaveHome && entries == 0)
                 throw new IOException(
                         "the home directory is missing, but a replica or an unreachable node may have the files");
-            Files.move(partial, directory.resolve(name));
-            AtomicFile.sync(directory);
+            Path file = directory.resolve(name);
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) throw new FileAlreadyExistsException(file.toString());
+            Durable.rename(partial, file);
             return entries;
         } finally {
             Files.deleteIfExists(partial);
@@ -51,16 +51,14 @@ final class ArchiveFile {
 
     /// @return the checksum that the server computed
     private static String download(Chunks chunks, Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-                GZIPOutputStream out = new GZIPOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES)) {
+        try (OutputStream stored = Files.newOutputStream(file);
+                GZIPOutputStream out = new GZIPOutputStream(stored, BUFFER_BYTES)) {
             for (long number = 0; ; number++) {
                 OutgoingTransfer.Chunk chunk = chunks.get(number);
                 out.write(chunk.bytes());
                 if (!chunk.last()) continue;
                 if (!chunk.missing().isEmpty())
                     throw new IOException("could not read all files: " + String.join("; ", chunk.missing()));
-                out.finish();
-                channel.force(true);
                 return chunk.sum();
             }
         }
