@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.domain.user.Owner;
 
 /// The capability of a launcher whose users' homes are directories on this machine.
 public interface UserHomes {
-    /// What an administrator can do about a `storageProblem`.
+    /// What an administrator can do about storage that is missing or was replaced.
     String STORAGE_ADVICE = "mount the file system, or copy the home directories there together with `.labels`."
             + " If you have replaced the storage on purpose, run `carrel storage --accept` on this node";
 
@@ -23,6 +24,6 @@ public interface UserHomes {
     /// Returns the paths of users' files whose disk or file server is not responding.
     List<String> hungFiles() throws IOException;
 
-    /// Returns why the homes directory is refused, for example because its file system is not mounted.
-    Optional<String> storageProblem() throws IOException;
+    /// Returns why some or all homes are refused, for example because their file system is not mounted.
+    Optional<Alert> storageProblem() throws IOException;
 }

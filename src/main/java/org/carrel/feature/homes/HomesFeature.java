@@ -33,6 +33,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.feature.homes.api.LastHomeNodes;
 import org.carrel.feature.homes.api.ReplicaLocator;
 import org.carrel.feature.homes.api.StoredHomes;
 import org.carrel.feature.homes.cli.HomeCommand;
@@ -97,6 +98,7 @@ public final class HomesFeature implements Feature, StoredHomes {
         node.legacy.add(legacyHomes);
         if (node.settings.storage().sharedHomes().isPresent()) {
             node.extensions.provide(HomeLocator.class, () -> HomeLocations.EMPTY);
+            node.extensions.provide(LastHomeNodes.class, (_, _) -> true);
             node.extensions.provide(HomeGuard.class, HomeGuard.SHARED);
             return running -> startShared(node, running);
         }
@@ -107,6 +109,7 @@ public final class HomesFeature implements Feature, StoredHomes {
         node.extensions.provide(Homes.class, homes);
         node.extensions.provide(HomeGuard.class, homes);
         node.extensions.provide(HomeLocator.class, registry::all);
+        node.extensions.provide(LastHomeNodes.class, registry::hadHome);
         node.extensions.provide(LegacyHomeDigest.class, legacyHomes::digest);
         Closer closer = new Closer();
         return new Startup() {

@@ -26,6 +26,7 @@ import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.feature.homes.api.LastHomeNodes;
 import org.carrel.feature.quotas.disk.DiskBanners;
 import org.carrel.feature.quotas.disk.DiskCommand;
 import org.carrel.feature.quotas.disk.DiskLimits;
@@ -73,6 +74,7 @@ public final class QuotasFeature implements Feature {
                 node.store,
                 node.users.registry,
                 node.apps.processLauncher.formerCopies(),
+                (name, copy) -> node.extensions.require(LastHomeNodes.class).hadHome(name, copy),
                 node.settings.node().name());
         HomeMeter meter = user -> files(node).measure(node.users.registry.idOf(user), HomePath.ROOT);
         WorkspaceAllowance workspaces = new WorkspaceAllowance(node.apps::catalog, node.apps.kinds.traits(), use);

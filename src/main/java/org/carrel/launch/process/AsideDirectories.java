@@ -29,6 +29,12 @@ record AsideDirectories(HomesDirectory homes, boolean separateUids) implements F
         return ".account" + directory;
     }
 
+    /// Returns the name of the mark for a directory that has no work of its own, such as a snapshot or the source of a
+    /// completed move. The mark has no effect while the directory waits to be returned.
+    static String redundantMark(String directory) {
+        return ".redundant" + directory;
+    }
+
     @Override
     public List<StoredCopy> formerCopies() throws IOException {
         List<StoredCopy> all = new ArrayList<>();
@@ -47,7 +53,11 @@ record AsideDirectories(HomesDirectory homes, boolean separateUids) implements F
     private HomeLabel labelOf(String name) throws IOException {
         HomeLabel own = homes.labels().read(name);
         HomeLabel recorded = homes.labels().read(accountLabel(name));
-        return own.equals(HomeLabel.NONE) || recorded.lineage().isPresent() ? recorded : own;
+        if (!own.equals(HomeLabel.NONE)) return recorded.lineage().isPresent() ? recorded : own;
+        // Versions up to 0.10.0 did not record why they set a directory aside.
+        boolean isRedundant = homes.labels().hasMark(redundantMark(name))
+                || HomesDirectory.content(homes.resolve(name)) == StoredCopy.Content.EMPTY;
+        return isRedundant ? recorded.accountOnly() : recorded.with(UNKNOWN);
     }
 
     @Override
@@ -61,7 +71,6 @@ record AsideDirectories(HomesDirectory homes, boolean separateUids) implements F
         try (UserProgram program = UserProgram.start(OptionalInt.empty(), command, Map.of())) {
             program.awaitSuccess("could not delete " + directory);
         }
-        homes.labels().write(name, HomeLabel.NONE);
-        homes.labels().write(accountLabel(name), HomeLabel.NONE);
+        homes.forget(name);
     }
 }

@@ -77,6 +77,16 @@ final class HomeLabels {
         else AtomicFile.replace(directory().resolve(name), label.text().getBytes(StandardCharsets.UTF_8));
     }
 
+    /// Sets or clears a mark. A mark is an empty file, which usually fits on a full disk.
+    void mark(String name, boolean isSet) throws IOException {
+        if (isSet) Files.write(directory().resolve(name), new byte[0]);
+        else Files.deleteIfExists(labels.resolve(name));
+    }
+
+    boolean hasMark(String name) {
+        return Files.exists(labels.resolve(name));
+    }
+
     /// The names of all files in the labels' directory. Not all of them are labels.
     List<String> names() throws IOException {
         try (Stream<Path> all = Files.list(labels)) {

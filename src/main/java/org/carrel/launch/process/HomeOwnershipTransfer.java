@@ -73,15 +73,18 @@ public final class HomeOwnershipTransfer {
     /// Recursively changes the owner of files from `from` to `to`. A user may have linked to other users' files, so
     /// the method skips files of other owners and does not follow symbolic links.
     static void changeOwner(Path files, FileOwner from, FileOwner to) throws IOException, InterruptedException {
-        String before = from.uid() + ":" + from.gid();
-        String account = to.uid() + ":" + to.gid();
+        chown(files, from.uid() + ":" + from.gid(), to.uid() + ":" + to.gid());
+        // Files that were moved out of a group folder have another group.
+        chown(files, Integer.toString(from.uid()), Integer.toString(to.uid()));
+    }
+
+    private static void chown(Path files, String before, String account) throws IOException, InterruptedException {
         int status = new ProcessBuilder(
                         "chown", "--recursive", "--no-dereference", "-P", "--from=" + before, account, files.toString())
                 .inheritIO()
                 .start()
                 .waitFor();
         if (status != 0)
-            throw new IOException(
-                    "could not change the owner of some of the files in " + files + " to uid " + to.uid());
+            throw new IOException("could not change the owner of some of the files in " + files + " to " + account);
     }
 }

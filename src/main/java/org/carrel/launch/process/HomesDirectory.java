@@ -22,19 +22,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.carrel.base.file.Durable;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
-import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
+import org.carrel.launch.storage.FormerCopies;
 import org.carrel.launch.storage.StoredCopies;
 
 /// The parent directory of the users' homes. This class lists, labels and renames the subdirectories, and never reads
@@ -247,13 +245,11 @@ final class HomesDirectory implements StoredCopies {
 
     /// Renames the user's home directory to `.aside.<user>.<time>` and removes its label, so that Carrel never
     /// returns the directory to the user.
-    void setAside(Owner user) throws IOException {
-        setAside(user, HomeLabel::accountOnly);
-    }
-
-    private void setAside(Owner user, UnaryOperator<HomeLabel> accountLabel) throws IOException {
+    /// @param isRedundant whether the directory has no work of its own
+    void setAside(Owner user, boolean isRedundant) throws IOException {
         labels.locked(user, () -> {
-            moveAside(user, homes.resolve(user.value()), HomeLabel.NONE, accountLabel.apply(labels.read(user.value())));
+            HomeLabel account = labels.read(user.value()).accountOnly();
+            moveAside(user, homes.resolve(user.value()), HomeLabel.NONE, isRedundant ? account : displaced(account));
             labels.write(user.value(), HomeLabel.NONE);
             return true;
         });
@@ -262,7 +258,10 @@ final class HomesDirectory implements StoredCopies {
     /// Makes `files` the user's home, and sets the previous home aside. The files must have been flushed.
     void install(Owner user, Path files, HomeLabel label) throws IOException {
         labels.locked(user, () -> {
-            setAside(user, HomesDirectory::displaced);
+            HomeLabel previous = labels.read(user.value());
+            boolean wasNeverHome =
+                    previous.account().isPresent() && previous.lineage().isEmpty();
+            setAside(user, wasNeverHome);
             labels.write(user.value(), label.withoutTransfer());
             Durable.rename(files, homes.resolve(user.value()));
             return true;
@@ -272,8 +271,22 @@ final class HomesDirectory implements StoredCopies {
     /// Returns the account label for a directory whose place another one takes. The directory may have changed since
     /// its last generation, so it gets a lineage that no other copy includes.
     private static HomeLabel displaced(HomeLabel label) {
-        HomeLabel account = label.accountOnly();
-        return label.lineage().isPresent() ? account.with(Lineage.start(UUID.randomUUID())) : account;
+        return label.accountOnly().with(FormerCopies.UNKNOWN);
+    }
+
+    void markRedundant(String directory) {
+        try {
+            labels.mark(AsideDirectories.redundantMark(directory), true);
+        } catch (IOException diskFull) {
+            // Without the mark, the directory is kept and reported instead of being deleted.
+        }
+    }
+
+    /// Deletes all records of a set-aside directory that no longer exists.
+    void forget(String directory) throws IOException {
+        labels.write(directory, HomeLabel.NONE);
+        labels.write(AsideDirectories.accountLabel(directory), HomeLabel.NONE);
+        labels.mark(AsideDirectories.redundantMark(directory), false);
     }
 
     private void writeAccountLabel(String directory, HomeLabel label) {
@@ -285,7 +298,7 @@ final class HomesDirectory implements StoredCopies {
     }
 
     /// @param label `HomeLabel.NONE`, unless the directory's owner is to get it back
-    /// @param accountLabel see `AsideDirectories.accountLabel`
+    /// @param accountLabel see `AsideDirectories.accountLabel`. A lineage prevents the redundant mark
     private void moveAside(Owner user, Path directory, HomeLabel label, HomeLabel accountLabel) throws IOException {
         if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) return;
         Instant time = Instant.now();
@@ -294,6 +307,7 @@ final class HomesDirectory implements StoredCopies {
         String name = ASIDE + user + "." + TIME.format(time);
         labels.write(name, label);
         writeAccountLabel(name, accountLabel);
+        if (label.equals(HomeLabel.NONE) && accountLabel.lineage().isEmpty()) markRedundant(name);
         Files.move(directory, homes.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         seal(homes.resolve(name));
     }
@@ -361,8 +375,7 @@ final class HomesDirectory implements StoredCopies {
                 install(user, unsealed.directory(), held.label().with(account));
                 return Optional.empty();
             });
-            labels.write(name(held), HomeLabel.NONE);
-            labels.write(AsideDirectories.accountLabel(name(held)), HomeLabel.NONE);
+            forget(name(held));
             return result;
         }
     }

@@ -48,7 +48,8 @@ public final class HomesStorage {
 
     /// @param shared the value of `homes.shared`, or an empty string for homes in the state directory
     /// @param mountPoint the mount point of the file system that had the homes
-    private record Recorded(String identity, String shared, String mountPoint) {}
+    /// @param unusedMount a mount point from fstab that the homes did not need, or an empty string
+    private record Recorded(String identity, String shared, String mountPoint, String unusedMount) {}
 
     public HomesStorage(Directories directories) {
         this(directories, Path.of("/etc/fstab"));
@@ -104,13 +105,33 @@ public final class HomesStorage {
         Recorded before = recorded.get();
         // After a move to shared storage, the outdated originals still have the same identity.
         if (isLocal() && !before.shared().isEmpty()) throw movedFrom(Path.of(before.shared()));
-        if (found.equals(Optional.of(before.identity()))) return found;
+        if (found.equals(Optional.of(before.identity()))) {
+            verifyNotUnderMountPoint(before);
+            return found;
+        }
         if (!before.shared().equals(shared()))
             throw movedFrom(before.shared().isEmpty() ? localHomes : Path.of(before.shared()));
         if (!isMounted(before)) throw unavailable(before.mountPoint() + " is not mounted");
         // This is a new local disk. The uids are in the state directory, and replicas bring the homes back.
         if (isLocal() && found.isEmpty()) return Optional.of(before.identity());
         throw unavailable("the directory is not the storage that this node used before");
+    }
+
+    /// If the homes were copied to a file system that is mounted over them, the outdated originals have the same
+    /// identity. They reappear when that mount is missing.
+    private void verifyNotUnderMountPoint(Recorded before) throws IOException {
+        String mountPoint = before.mountPoint();
+        // A record that names its own mount point has moved together with the homes.
+        if (homes.toRealPath().startsWith(mountPoint)
+                && !state.toRealPath().startsWith(mountPoint)
+                && !isMounted(before)) throw unavailable(mountPoint + " is not mounted");
+        // If the whole state directory is under the mount point, the record is outdated too.
+        String missing = missingMount();
+        if (!missing.isEmpty() && !missing.equals(before.unusedMount())) throw unavailable(missing + " is not mounted");
+    }
+
+    private String missingMount() throws IOException {
+        return MountPoints.missingFor(homes, fstab).map(Path::toString).orElse("");
     }
 
     /// Returns whether `homes.shared` was set before any user had saved a file, as on a new installation.
@@ -169,12 +190,13 @@ public final class HomesStorage {
         if (Files.notExists(file)) return Optional.empty();
         List<String> lines = Files.readAllLines(file);
         if (lines.size() < 3) throw unavailable(file + " is damaged");
-        return Optional.of(new Recorded(lines.get(0), lines.get(1), lines.get(2)));
+        return Optional.of(
+                new Recorded(lines.get(0), lines.get(1), lines.get(2), lines.size() > 3 ? lines.get(3) : ""));
     }
 
     private void record(String identity) throws IOException {
         Path file = state.resolve(RECORD);
-        String text = identity + "\n" + shared() + "\n" + MountPoints.containing(homes) + "\n";
+        String text = identity + "\n" + shared() + "\n" + MountPoints.containing(homes) + "\n" + missingMount() + "\n";
         if (Files.notExists(file) || !Files.readString(file).equals(text))
             AtomicFile.replace(file, text.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
     }

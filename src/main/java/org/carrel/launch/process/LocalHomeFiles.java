@@ -142,10 +142,11 @@ record LocalHomeFiles(
     private static void requireOwnedBy(Path home, Owner user, FileOwner owner) throws IOException {
         int present = (int) Files.getAttribute(home, "unix:uid");
         if (present == owner.uid()) return;
-        if (Uids.isInCarrelRange(present) && Uids.isInCarrelRange(owner.uid()))
-            throw new IOException(home + " is owned by uid " + present + ", but " + user + " has uid " + owner.uid()
-                    + ". If these are the user's files, an administrator can run: chown -hR --from=" + present + " "
-                    + owner.uid() + ":" + owner.gid() + " " + home);
+        Optional<OwnedDirectory> wrong = OwnedDirectory.read(home, user, Kind.HOME)
+                .filter(it -> it.isLocked() || Uids.isInCarrelRange(owner.uid()));
+        if (wrong.isPresent())
+            throw new IOException(home + " is owned by uid " + wrong.get().uid() + ", but " + user + " has uid "
+                    + owner.uid() + ". An administrator can correct this with: carrel storage --repair");
         if (Uids.isInCarrelRange(present) && !Uids.isInCarrelRange(owner.uid()))
             throw new IOException(home + " is owned by uid " + present + ", which Carrel assigned to " + user
                     + " earlier. The user now has a system account. To transfer the"
@@ -245,8 +246,8 @@ record LocalHomeFiles(
     }
 
     @Override
-    public void setAside(Owner user) throws IOException {
-        directory.setAside(user);
+    public void setAside(Owner user, boolean isRedundant) throws IOException {
+        directory.setAside(user, isRedundant);
     }
 
     private void discard(Path arriving, FileOwner owner) throws IOException {

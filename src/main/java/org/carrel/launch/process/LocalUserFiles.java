@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.base.KeyedPermits;
 import org.carrel.base.file.FileTimeoutException;
 import org.carrel.base.file.FileTimeouts;
@@ -21,6 +22,7 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Visitor;
 import org.carrel.launch.LaunchException;
+import org.carrel.launch.UserHomes;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
 import org.carrel.launch.storage.FileWorkers;
@@ -48,6 +50,7 @@ final class LocalUserFiles implements UserFiles {
     private final Optional<SessionAccounts> accounts;
     private final FileOwner self;
     private final HomesStorage storage;
+    private final Optional<WrongOwners> wrongOwners;
     private final HomesDirectory directory;
     private final LocalHomeFiles homes;
     private final RsyncReplicas replicas;
@@ -62,6 +65,7 @@ final class LocalUserFiles implements UserFiles {
     private volatile boolean isRefused;
 
     private volatile boolean hasFailedToRemember;
+    private volatile Optional<Alert> ownerProblem = Optional.empty();
 
     /// @param uids the uid assignments, if each user has a separate uid
     /// @param self the owner of all files if users have no separate uids
@@ -71,6 +75,7 @@ final class LocalUserFiles implements UserFiles {
         this.accounts = uids.map(kept -> new SessionAccounts(directories.accounts(), kept, directories.homes()));
         this.self = self;
         this.storage = new HomesStorage(directories);
+        this.wrongOwners = uids.map(assigned -> new WrongOwners(directories, assigned));
         this.directory =
                 new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner, this::homePath, timeouts);
         this.homes = new LocalHomeFiles(
@@ -117,6 +122,15 @@ final class LocalUserFiles implements UserFiles {
         return true;
     }
 
+    private boolean checkOwners() {
+        try {
+            if (wrongOwners.isPresent()) ownerProblem = wrongOwners.get().lockAll();
+        } catch (IOException | IllegalArgumentException failed) {
+            log.warn("could not check the uids of the home directories cause={}", failed.toString());
+        }
+        return true;
+    }
+
     private synchronized void initialize(Optional<String> identity) throws IOException {
         if (isOpen && identity.equals(openIdentity)) return;
         // An existing directory with the homes of system accounts keeps its permissions.
@@ -127,6 +141,7 @@ final class LocalUserFiles implements UserFiles {
             Starter.requireOnlyRootWrites(uids.get().file().resolveSibling(""));
             uids.get().open();
             directory.sealAll();
+            checkOwners();
         }
         isOpen = true;
         openIdentity = identity;
@@ -251,18 +266,21 @@ final class LocalUserFiles implements UserFiles {
     }
 
     @Override
-    public Optional<String> storageProblem() throws IOException {
-        if (!isRefused) return Optional.empty();
+    public Optional<Alert> storageProblem() throws IOException {
+        if (!isRefused && ownerProblem.isEmpty()) return Optional.empty();
         try {
-            timed(directories.homes(), START_TIMEOUT, this::open);
-            return Optional.empty();
+            timed(directories.homes(), START_TIMEOUT, () -> open() && checkOwners());
+            return ownerProblem;
+        } catch (FileTimeoutException slow) {
+            return ownerProblem;
         } catch (HomesStorage.Unavailable refused) {
-            return Optional.of(refused.problem);
+            return Optional.of(new Alert("files", refused.problem, UserHomes.STORAGE_ADVICE));
         }
     }
 
     boolean isIdle() {
-        return timeouts.hungPaths(Duration.ZERO).isEmpty();
+        // A sleeping starter reports no problems.
+        return timeouts.hungPaths(Duration.ZERO).isEmpty() && ownerProblem.isEmpty();
     }
 
     /// Returns the uid and gid with which the user's sessions run.
@@ -326,9 +344,9 @@ final class LocalUserFiles implements UserFiles {
     }
 
     @Override
-    public void setAside(Owner user) throws IOException {
+    public void setAside(Owner user, boolean isRedundant) throws IOException {
         requireResponsive(user);
-        homes.setAside(user);
+        homes.setAside(user, isRedundant);
     }
 
     @Override
@@ -415,7 +433,7 @@ final class LocalUserFiles implements UserFiles {
 
     @Override
     public List<StoredCopy> all() throws IOException {
-        timed(directories.homes(), this::openAndRemember);
+        timed(directories.homes(), () -> openAndRemember() && checkOwners());
         return directory.all();
     }
 

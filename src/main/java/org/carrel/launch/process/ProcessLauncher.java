@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
@@ -196,7 +197,7 @@ public final class ProcessLauncher
     }
 
     @Override
-    public Optional<String> storageProblem() throws IOException {
+    public Optional<Alert> storageProblem() throws IOException {
         return processControl.userFiles().storageProblem();
     }
 

@@ -85,6 +85,12 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
     private static final String KEEP_UNREADABLE =
             "exec rsync --recursive --links --perms --times --ignore-existing --link-dest=\"$1\" \"$1/\" \"$2/\"";
 
+    /// A script that deletes empty folders. It first opens the folders that their user had closed or made read-only.
+    private static final String DELETE_EMPTY_FOLDERS = """
+            find "$1" -xdev -type d ! -perm -u+rwx -exec chmod u+rwx {} \\;
+            exec find "$1" -mindepth 1 -type d -empty -delete
+            """;
+
     /// A script that flushes the newly transferred files to disk. Unchanged files need no flush, because they are
     /// hard links to files from an earlier transfer. If there are many new files, the script flushes the whole file
     /// system, which is much faster.
@@ -112,7 +118,9 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
             return;
         }
         try (HomesDirectory.Unsealed held = homes.unseal(copy, user)) {
-            serve(held.directory(), user, from, to);
+            String name = HomesDirectory.name(copy);
+            homes.labels().mark(AsideDirectories.redundantMark(name), false);
+            if (serve(held.directory(), user, from, to)) homes.markRedundant(name);
         }
     }
 
@@ -122,9 +130,10 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
         return homes.resolve(user.value());
     }
 
-    /// Sends the directory through an rsync daemon. The daemon's exit status is ignored, because the receiver knows
-    /// whether the transfer was complete.
-    private void serve(Path directory, Owner user, InputStream from, OutputStream to) throws IOException {
+    /// Sends the directory through an rsync daemon. The receiver reports any failure.
+    /// @return whether the daemon could read and send every file
+    private boolean serve(Path directory, Owner user, InputStream from, OutputStream to)
+            throws IOException, InterruptedException {
         Path settings = homes.resolve(".rsyncd.conf");
         if (Files.notExists(settings) || !Files.readString(settings).equals(DAEMON_CONFIG))
             AtomicFile.replace(settings, DAEMON_CONFIG.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
@@ -133,6 +142,7 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
                 Map.of("CARREL_UID", Integer.toString(owners.of(user).uid()), "CARREL_HOME", directory.toString());
         try (UserProgram rsync = homes.replica(user).start(command, environment)) {
             relay(rsync, from, to);
+            return rsync.awaitExit("could not send the files of " + user) == 0;
         }
     }
 
@@ -185,7 +195,7 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
                                 + " previous home directory user={} missing=\"{}\"",
                         user,
                         missing);
-            replica.run("exec find \"$1\" -mindepth 1 -type d -empty -delete", returned);
+            replica.run(DELETE_EMPTY_FOLDERS, returned);
             if (HomesDirectory.content(returned) == Content.EMPTY) return Optional.empty();
             replica.run(FLUSH, returned);
             return Optional.of(HomesDirectory.moveInto(home, returned, folder));

@@ -207,7 +207,7 @@ final class Starter implements AutoCloseable {
                 userFiles.unpack(user, ChunkedBytes.input(client, watchdog));
                 yield new Response.Done();
             }
-            case Request.SetAside(var user) -> done(() -> userFiles.setAside(user));
+            case Request.SetAside(var user, var isRedundant) -> done(() -> userFiles.setAside(user, isRedundant));
             case Request.ServeCopy(var copy, var user) ->
                 stream(client, watchdog, (from, to) -> {
                     userFiles.serve(copy, user, from, to);

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.session.SessionId;
@@ -81,7 +82,7 @@ final class StarterMessages {
         /// archive as `ChunkedBytes` frames, and responds with `Done` again.
         record Unpack(Owner user) implements Request {}
 
-        record SetAside(Owner user) implements Request {}
+        record SetAside(Owner user, boolean isRedundant) implements Request {}
 
         /// Requests `ReplicaFiles.serve`. Both sides exchange `ChunkedBytes` frames, and then the starter
         /// responds with `Done`.
@@ -230,7 +231,7 @@ final class StarterMessages {
             }
         }
 
-        record StorageProblem(Optional<String> problem) implements Response {}
+        record StorageProblem(Optional<Alert> problem) implements Response {}
 
         record FoundCopies(List<StoredCopy> all) implements Response {
             public FoundCopies {

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
@@ -31,8 +32,8 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
-    public Optional<String> storageProblem() throws IOException {
-        // The starter goes to sleep only after it has listed the homes.
+    public Optional<Alert> storageProblem() throws IOException {
+        // The starter goes to sleep only after it has listed the homes and found no problem.
         if (starter.state().isAsleep()) return Optional.empty();
         return starter.ask(new Request.StorageProblem(), Response.StorageProblem.class)
                 .problem();
@@ -79,8 +80,8 @@ record StarterUserFiles(StarterConnection starter) implements UserFiles {
     }
 
     @Override
-    public void setAside(Owner user) throws IOException {
-        starter.run(new Request.SetAside(user));
+    public void setAside(Owner user, boolean isRedundant) throws IOException {
+        starter.run(new Request.SetAside(user, isRedundant));
     }
 
     @Override

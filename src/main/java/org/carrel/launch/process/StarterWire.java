@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.ResourceLimits;
@@ -182,7 +183,10 @@ final class StarterWire {
                 }
                 case Request.Homes() -> writeEnum(out, RequestType.HOMES);
                 case Request.Unpack(var user) -> write(writeEnum(out, RequestType.UNPACK), user.value());
-                case Request.SetAside(var user) -> write(writeEnum(out, RequestType.SET_ASIDE), user.value());
+                case Request.SetAside(var user, var isRedundant) -> {
+                    write(writeEnum(out, RequestType.SET_ASIDE), user.value());
+                    out.writeBoolean(isRedundant);
+                }
                 case Request.ServeCopy(var copy, var user) -> {
                     write(writeEnum(out, RequestType.SERVE_COPY), copy);
                     write(out, user.value());
@@ -286,7 +290,7 @@ final class StarterWire {
             case PACK -> new Request.Pack(Owner.parse(text(in)), readBoolean(in));
             case HOMES -> new Request.Homes();
             case UNPACK -> new Request.Unpack(Owner.parse(text(in)));
-            case SET_ASIDE -> new Request.SetAside(Owner.parse(text(in)));
+            case SET_ASIDE -> new Request.SetAside(Owner.parse(text(in)), readBoolean(in));
             case SERVE_COPY -> new Request.ServeCopy(copy(in), Owner.parse(text(in)));
             case RECEIVE_REPLICA ->
                 new Request.ReceiveReplica(Owner.parse(text(in)), HomeLabel.parse(text(in)), in.getLong());
@@ -360,7 +364,14 @@ final class StarterWire {
                     write(out, runAs.home());
                 }
                 case Response.StorageProblem(var problem) ->
-                    write(writeEnum(out, ResponseType.STORAGE_PROBLEM), problem.orElse(""));
+                    writeList(
+                            writeEnum(out, ResponseType.STORAGE_PROBLEM),
+                            problem.stream().toList(),
+                            (to, alert) -> {
+                                write(to, alert.about());
+                                write(to, alert.what());
+                                write(to, alert.next());
+                            });
                 case Response.HungFiles(var all) ->
                     writeList(writeEnum(out, ResponseType.HUNG_FILES), all, StarterWire::write);
                 case Response.Packed(var unreadable) ->
@@ -400,7 +411,8 @@ final class StarterWire {
                 new Response.DirectoriesCreated(new ContainerHost.RunAs(
                         in.getInt(), in.getInt(), list(in, ByteBuffer::getInt), readBoolean(in), text(in), text(in)));
             case STORAGE_PROBLEM ->
-                new Response.StorageProblem(Optional.of(text(in)).filter(it -> !it.isEmpty()));
+                new Response.StorageProblem(list(in, from -> new Alert(text(from), text(from), text(from))).stream()
+                        .findFirst());
             case HUNG_FILES -> new Response.HungFiles(list(in, StarterWire::text));
             case PACKED -> new Response.Packed(list(in, StarterWire::text));
             case FOUND_COPIES -> new Response.FoundCopies(list(in, StarterWire::copy));

@@ -113,7 +113,7 @@ final class Uids {
         }
     }
 
-    /// Creates the file from the former assignments, except those that would open another user's home. A uid that
+    /// Creates the file from the former assignments, except for uids that own only other users' homes. A uid that
     /// owns nothing here must not take the place of a system account either.
     private void carryOver() throws IOException {
         Map<Owner, Integer> next = new TreeMap<>(formerAssignments());
@@ -121,7 +121,7 @@ final class Uids {
         Map<Integer, Set<Owner>> onDisk = homes.usersByUid();
         next.entrySet().removeIf(former -> {
             Set<Owner> users = onDisk.get(former.getValue());
-            return users == null ? homes.mayHaveSystemAccount(former.getKey()) : !users.equals(Set.of(former.getKey()));
+            return users == null ? homes.mayHaveSystemAccount(former.getKey()) : !users.contains(former.getKey());
         });
         Optional<Path> retired = localFile().map(Uids::retiredFile).filter(Files::exists);
         if (retired.isPresent() && Files.notExists(retiredFile(file)))
@@ -209,8 +209,12 @@ final class Uids {
 
     /// Returns the user's uid. If another process has changed the uid file, reloads the file first.
     Optional<Integer> current(Owner user) throws IOException {
+        return Optional.ofNullable(current().get(user));
+    }
+
+    Map<Owner, Integer> current() throws IOException {
         if (Files.exists(file) && !Files.getLastModifiedTime(file).equals(readAt)) read();
-        return cached(user);
+        return uids;
     }
 
     Map<Owner, Integer> all() {

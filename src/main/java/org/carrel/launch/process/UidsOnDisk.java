@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,41 +61,38 @@ final class UidsOnDisk implements Uids.Homes {
     }
 
     private Map<Integer, Set<Owner>> scan() throws IOException {
+        Map<Integer, Set<Owner>> users = new HashMap<>();
+        for (OwnedDirectory directory : directories())
+            users.computeIfAbsent(directory.uid(), _ -> new HashSet<>()).add(directory.user());
+        lastScan = users;
+        return users;
+    }
+
+    /// Returns the directories whose files belong to one of Carrel's uids.
+    List<OwnedDirectory> directories() throws IOException {
         storage.verify();
-        if (Files.notExists(homes)) return Map.of();
+        if (Files.notExists(homes)) return List.of();
         Path real = homes.toRealPath();
         Set<String> mounts = Set.copyOf(MountPoints.below(real.toString()));
-        Map<Integer, Set<Owner>> users = new HashMap<>();
+        List<OwnedDirectory> found = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(real)) {
             for (Path entry : entries) {
                 Optional<StoredCopy> copy =
                         HomesDirectory.parse(entry.getFileName().toString());
                 if (copy.isEmpty()) continue;
-                Path files =
-                        copy.get().kind() == StoredCopy.Kind.REPLICA ? entry.resolve(ReplicaDirectory.CURRENT) : entry;
-                Optional<Integer> uid = mounts.contains(entry.toString()) ? ownerOfMount(files) : ownerOf(files);
-                if (uid.filter(Uids::isInCarrelRange).isPresent())
-                    users.computeIfAbsent(uid.get(), _ -> new HashSet<>())
-                            .add(copy.get().user());
+                FileTimeouts.Work<Optional<OwnedDirectory>> read = () ->
+                        OwnedDirectory.read(entry, copy.get().user(), copy.get().kind());
+                (mounts.contains(entry.toString()) ? readMount(entry, read) : read.run()).ifPresent(found::add);
             }
         }
-        lastScan = users;
-        return users;
+        return found;
     }
 
     /// A home that is a separate mount may hang or fail, which must not affect other users.
-    private Optional<Integer> ownerOfMount(Path home) {
+    private Optional<OwnedDirectory> readMount(Path home, FileTimeouts.Work<Optional<OwnedDirectory>> read) {
         try {
-            return timed(home, MOUNT_TIMEOUT, () -> ownerOf(home));
+            return timed(home, MOUNT_TIMEOUT, read);
         } catch (IOException unavailable) {
-            return Optional.empty();
-        }
-    }
-
-    private static Optional<Integer> ownerOf(Path files) throws IOException {
-        try {
-            return Optional.of((int) Files.getAttribute(files, "unix:uid", LinkOption.NOFOLLOW_LINKS));
-        } catch (NoSuchFileException gone) {
             return Optional.empty();
         }
     }

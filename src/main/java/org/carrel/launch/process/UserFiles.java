@@ -3,6 +3,7 @@ package org.carrel.launch.process;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.storage.FileWorkers;
 import org.carrel.launch.storage.FormerCopies;
@@ -19,6 +20,6 @@ interface UserFiles extends FileWorkers, FormerCopies, HomeFiles, ReplicaFiles, 
     /// Returns the paths of users' files whose disk or file server is not responding.
     List<String> hungFiles() throws IOException;
 
-    /// Returns why the homes directory is refused, for example because its file system is not mounted.
-    Optional<String> storageProblem() throws IOException;
+    /// Returns why some or all homes are refused, for example because their file system is not mounted.
+    Optional<Alert> storageProblem() throws IOException;
 }

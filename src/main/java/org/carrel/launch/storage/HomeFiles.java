@@ -29,5 +29,6 @@ public interface HomeFiles {
     void unpack(Owner user, InputStream from) throws IOException, InterruptedException;
 
     /// Renames the home, so that it is kept but no session uses it. Does nothing if the user has no home.
-    void setAside(Owner user) throws IOException;
+    /// @param isRedundant whether all of its files are in the user's new home, as after a move
+    void setAside(Owner user, boolean isRedundant) throws IOException;
 }

@@ -33,8 +33,10 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.UserHomes;
+import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.HomesStorage;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.launch.process.WrongOwners;
 import org.carrel.server.EngineProvider;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
@@ -200,9 +202,13 @@ public final class CheckCommand implements Callable<Integer> {
 
     private static Optional<String> storageProblem(Settings settings) throws InterruptedException {
         try {
-            return new HomesStorage(PrivilegedStartup.directories(settings))
+            Directories directories = PrivilegedStartup.directories(settings);
+            Optional<String> refusal = new HomesStorage(directories).problem();
+            if (refusal.isPresent() || !Privileges.isRoot())
+                return refusal.map(problem -> problem + "; " + UserHomes.STORAGE_ADVICE);
+            return new WrongOwners(directories, PrivilegedStartup.uids(settings))
                     .problem()
-                    .map(problem -> problem + "; " + UserHomes.STORAGE_ADVICE);
+                    .map(alert -> alert.what() + "; " + alert.next());
         } catch (AccessDeniedException onlyForRoot) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException failed) {

@@ -6,23 +6,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.launch.UserHomes;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.HomesStorage;
+import org.carrel.launch.process.WrongOwners;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.host.Privileges;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Implements `carrel storage`, which checks the homes directory and accepts new storage.
+/// Implements `carrel storage`, which checks the homes directory, accepts new storage and repairs owners.
 @Command(
         name = "storage",
         description = {
-            "Check that this node's home directories are on the storage that it used before. The exit status is 1 if"
-                    + " they are not, for example because a file system is not mounted.",
+            "Check that this node's home directories are on the storage that it used before, and are owned by"
+                    + " their users. The exit status is 1 if they are not, for example because a file system is not mounted.",
             "If you have replaced the storage on purpose, use --accept on each node. Carrel can keep running."
         },
         footer = {"", "Example:", "  sudo carrel storage", "  sudo carrel storage --accept"})
@@ -35,6 +37,9 @@ public final class StorageCommand implements Callable<Integer> {
 
     @Option(names = "--accept", description = "Use the directory as it is now, after asking for confirmation.")
     private boolean accept;
+
+    @Option(names = "--repair", description = "Give homes that belong to the wrong uid back to their users.")
+    private boolean repair;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
@@ -62,8 +67,17 @@ public final class StorageCommand implements Callable<Integer> {
                         + " confirmed; use --yes to skip the confirmation");
             storage.accept();
         }
+        if (Privileges.isRoot()) checkOwners(new WrongOwners(directories, PrivilegedStartup.uids(usable.settings())));
         System.out.println("This node uses the home directories in " + directories.homes() + ".");
         return 0;
+    }
+
+    private void checkOwners(WrongOwners owners) throws IOException, InterruptedException {
+        if (repair)
+            for (Path directory : owners.repair()) System.out.println("Corrected the owner of " + directory + ".");
+        Optional<Alert> problem = owners.problem();
+        if (problem.isPresent())
+            throw new IOException(problem.get().what() + "; " + problem.get().next());
     }
 
     /// Another user could not read the identity, or would create files that Carrel cannot read.

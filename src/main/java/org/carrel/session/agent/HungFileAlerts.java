@@ -2,6 +2,7 @@ package org.carrel.session.agent;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,7 +23,7 @@ record HungFileAlerts(AgentContext agentContext) implements AlertSource {
     @Override
     public List<Alert> activeAlerts() {
         Set<String> paths = new TreeSet<>();
-        Set<String> problems = new TreeSet<>();
+        Set<Alert> problems = new LinkedHashSet<>();
         for (Path path : agentContext.appFiles().hungPaths(FileTimeouts.HANG_THRESHOLD)) paths.add(path.toString());
         for (UserHomes homes : agentContext.capabilities(UserHomes.class))
             try {
@@ -31,13 +32,12 @@ record HungFileAlerts(AgentContext agentContext) implements AlertSource {
             } catch (IOException e) {
                 log.warn("could not check for unresponsive file systems cause={}", e.toString());
             }
-        Stream<Alert> refused = problems.stream().map(problem -> new Alert("files", problem, UserHomes.STORAGE_ADVICE));
         Stream<Alert> hung = paths.stream()
                 .map(path -> new Alert(
                         "files",
                         "the disk or file server for " + path + " is not responding",
                         "check the disk or file server. Apps that need these files"
                                 + " cannot start until it responds; other apps are not affected"));
-        return Stream.concat(refused, hung).limit(MAX_ALERTS).toList();
+        return Stream.concat(problems.stream(), hung).limit(MAX_ALERTS).toList();
     }
 }

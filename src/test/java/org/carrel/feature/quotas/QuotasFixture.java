@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -39,6 +40,7 @@ import org.carrel.web.rest.Route;
 /// Builds the services of this feature on an in-memory store and a fake disk.
 public final class QuotasFixture implements FormerCopies, TermService.HomeReader {
     public final List<StoredCopy> setAside = new CopyOnWriteArrayList<>();
+    public final ReplicatedStore store;
     public final FileEraser eraser;
     public final TermService terms;
     public final Set<AccountId> collectors = new HashSet<>();
@@ -52,8 +54,13 @@ public final class QuotasFixture implements FormerCopies, TermService.HomeReader
         InstantSource time = InstantSource.system();
         UserService users = registered.users.service();
         try {
-            ReplicatedStore store = Stores.inMemory(time);
-            eraser = new FileEraser(store, registered.registry, this, new NodeName("n1"));
+            store = Stores.inMemory(time);
+            eraser = new FileEraser(
+                    store,
+                    registered.registry,
+                    this,
+                    (node, copy) -> locations.of(copy.user()).equals(Optional.of(node)),
+                    new NodeName("n1"));
             use = new DiskUseService(
                     store,
                     () -> new DiskLimits(1 << 20, Map.of(), GroupRules.NONE),

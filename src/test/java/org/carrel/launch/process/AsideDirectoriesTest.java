@@ -14,6 +14,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
+import org.carrel.launch.storage.FormerCopies;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +43,7 @@ class AsideDirectoriesTest {
 
     @Test
     void a_home_that_moved_away_keeps_its_account_but_is_not_returned() throws IOException {
-        directory.setAside(ADA);
+        directory.setAside(ADA, true);
         assertThat(aside.formerCopies()).map(StoredCopy::label).containsExactly(LABEL);
         assertThat(directory.all()).isEmpty();
     }
@@ -67,8 +68,9 @@ class AsideDirectoriesTest {
     }
 
     @Test
-    void a_held_home_is_part_of_no_other_copy_until_it_has_been_returned() throws IOException {
+    void a_held_home_is_part_of_no_other_copy_until_all_of_it_has_been_returned() throws IOException {
         directory.hold(homeWithLineage(), false);
+        directory.markRedundant(HomesDirectory.name(directory.all().getFirst()));
         assertThat(formerLabel().divergesFrom(WITH_LINEAGE)).isTrue();
         directory.relabel(directory.all().getFirst(), HomeLabel.NONE);
         assertThat(formerLabel()).isEqualTo(LABEL);
@@ -81,6 +83,20 @@ class AsideDirectoriesTest {
                 Files.createDirectory(homes.resolve(".arriving.ada")),
                 homeWithLineage().label());
         assertThat(formerLabel().divergesFrom(WITH_LINEAGE)).isTrue();
+    }
+
+    @Test
+    void a_directory_that_an_earlier_version_set_aside_is_part_of_no_other_copy() throws IOException {
+        String name = ".aside.ada.20261001-080000-000";
+        Files.move(homes.resolve("ada"), homes.resolve(name));
+        directory.labels().write(AsideDirectories.accountLabel(name), LABEL);
+        assertThat(formerLabel()).isEqualTo(LABEL.with(FormerCopies.UNKNOWN));
+    }
+
+    @Test
+    void a_second_home_from_a_backup_is_part_of_no_other_copy() throws IOException {
+        directory.setAside(ADA, false);
+        assertThat(formerLabel()).isEqualTo(LABEL.with(FormerCopies.UNKNOWN));
     }
 
     private StoredCopy homeWithLineage() throws IOException {

@@ -9,8 +9,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.carrel.base.BytePipe;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.GroupFolder;
@@ -25,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests homes and uids while their storage is unmounted, copied, replaced or without power.
@@ -50,7 +58,7 @@ class HomesStorageTest {
 
     @AfterEach
     void unmount() throws Exception {
-        shell("umount -l shared || true");
+        shell("umount -l shared state || true");
     }
 
     @ParameterizedTest(name = "upgraded at the same time: {0}")
@@ -127,7 +135,7 @@ class HomesStorageTest {
     void the_uids_of_users_without_a_home_move_to_shared_storage_too() throws Exception {
         LocalUserFiles before = start(local);
         int ada = save(before, local, ADA);
-        before.setAside(ADA);
+        before.setAside(ADA, true);
         shell("cp -a state/homes shared; echo " + (ada + 1) + " >state/uids.retired");
         assertThat(save(start(shared), shared, EVE)).isNotIn(ada, ada + 1);
     }
@@ -139,7 +147,8 @@ class HomesStorageTest {
         shell(variation);
         LocalUserFiles files = start(shared);
         assertRefused(files);
-        assertThat(files.storageProblem().orElseThrow()).endsWith(local.homes().toString());
+        assertThat(files.storageProblem().orElseThrow().what())
+                .endsWith(local.homes().toString());
         new HomesStorage(shared).accept();
         assertThat(save(files, shared, EVE)).isNotEqualTo(ada);
     }
@@ -199,14 +208,113 @@ class HomesStorageTest {
     }
 
     @Test
-    void a_uid_that_owns_two_homes_goes_to_neither_user_and_the_message_has_the_repair() throws Exception {
-        int both = save(start(local), local, ADA);
+    void a_uid_that_owns_two_homes_keeps_its_own_and_loses_the_other() throws Exception {
+        int ada = save(start(local), local, ADA);
         shell("cp -a state/homes shared; cp -a shared/ada shared/ben");
         LocalUserFiles files = start(shared);
-        assertThat(both).isNotIn(files.owner(ADA).uid(), files.owner(BEN).uid());
-        assertThatThrownBy(() -> files.awaitHome(request(BEN)))
-                .satisfies(refusal -> shell(refusal.getMessage().replaceFirst(".* can run: ", "")));
-        files.awaitHome(request(BEN));
+        assertThat(save(files, shared, ADA)).isEqualTo(ada);
+        shell("! " + readAs(ada, "shared/ben/notes"));
+        new WrongOwners(shared, shared.homes().resolve(Uids.FILE)).repair();
+        assertThat(save(files, shared, BEN)).isNotEqualTo(ada);
+    }
+
+    @Test
+    void swapped_homes_and_snapshots_are_locked_and_reported_until_they_are_repaired() throws Exception {
+        int wrong = swapUids();
+        String snapshot = "shared/.replica.ada/snapshots/1";
+        shell("umask 066; mkdir -p shared/.replica.ada/snapshots; cp -a shared/ada " + snapshot);
+        List<String> notes = List.of("shared/ada/notes", snapshot + "/notes");
+        for (String file : notes) shell(readAs(wrong, file));
+
+        LocalUserFiles files = start(shared);
+        for (String file : notes) shell("! " + readAs(wrong, file));
+        assertThat(files.storageProblem().orElseThrow().what()).endsWith(": .replica.ada, ada, ben");
+        assertThat(files.isIdle()).isFalse();
+        assertThatThrownBy(() -> files.awaitHome(request(ADA))).hasMessageEndingWith("carrel storage --repair");
+        save(files, shared, EVE);
+
+        new WrongOwners(shared, shared.homes().resolve(Uids.FILE)).repair();
+        assertThat(files.storageProblem()).isEmpty();
+        for (String file : notes) shell(readAs(files.owner(ADA).uid(), file) + "; ! " + readAs(wrong, file));
+    }
+
+    @Test
+    void correcting_the_uid_file_unlocks_the_homes() throws Exception {
+        int ada = swapUids();
+        LocalUserFiles files = start(shared);
+        shell("mv shared/uids~ shared/uids; touch -d yesterday shared/uids");
+        files.all();
+        assertThat(save(files, shared, ADA)).isEqualTo(ada);
+    }
+
+    /// Returns the uid that owns Ada's files and is now assigned to Ben.
+    private int swapUids() throws Exception {
+        LocalUserFiles files = start(shared);
+        int ada = save(files, shared, ADA);
+        save(files, shared, BEN);
+        shell(
+                "chmod 600 shared/ada/notes; chgrp 100 shared/ada/notes; sed -i~ 's/ada/ben/; t; s/ben/ada/' shared/uids");
+        return ada;
+    }
+
+    private static String readAs(int uid, String file) {
+        return "setpriv --reuid=" + uid + " --regid=" + uid + " --clear-groups cat " + file;
+    }
+
+    @Test
+    void the_originals_under_a_mount_point_are_refused_until_they_are_accepted() throws Exception {
+        save(start(shared), shared, ADA);
+        shell("cp -a shared server; " + MOUNT);
+        LocalUserFiles files = start(shared);
+        shell("umount shared");
+        assertRefused(files);
+        new HomesStorage(shared).accept();
+        assertThat(files.present()).containsExactly(ADA);
+    }
+
+    @Test
+    void an_original_state_directory_under_a_mount_point_is_recognized_through_fstab() throws Exception {
+        save(start(local), local, ADA);
+        Path fstab = Files.writeString(root.resolve("fstab"), "/dev/sdb " + local.state() + " ext4 nofail 0 0\n");
+        HomesStorage storage = new HomesStorage(local, fstab);
+        assertThat(storage.problem().orElseThrow()).endsWith("is not mounted");
+        storage.accept();
+        assertThat(storage.problem()).isEmpty();
+    }
+
+    @Test
+    void a_whole_state_directory_can_move_off_its_own_disk() throws Exception {
+        shell("mkdir -m 755 disk; mount --bind disk state");
+        save(start(local), local, ADA);
+        shell("umount state; cp -a disk/. state");
+        assertThat(start(local).present()).containsExactly(ADA);
+    }
+
+    @ParameterizedTest
+    @Needs(Needs.Thing.RSYNC)
+    @CsvSource({"true, false", "chmod 0 shared/ada/notes, true", "mkdir -m 0 shared/ada/closed, true"})
+    void a_returned_home_has_work_of_its_own_only_if_some_of_it_was_unreadable(String change, boolean hasOwnWork)
+            throws Exception {
+        LocalUserFiles files = start(shared);
+        save(files, shared, ADA);
+        shell(change + "; echo lineage home >shared/.labels/ada");
+        files.hold(files.find(ADA, StoredCopy.Kind.HOME), false);
+        StoredCopy held = files.all().getFirst();
+        files.awaitHome(request(ADA));
+        try (ExecutorService sender = Executors.newVirtualThreadPerTaskExecutor();
+                BytePipe sent = new BytePipe();
+                BytePipe replies = new BytePipe()) {
+            Future<Boolean> returned = sender.submit(() -> {
+                try (sent) {
+                    files.serve(held, ADA, replies.input(), sent.output());
+                }
+                return files.relabel(held, HomeLabel.NONE);
+            });
+            files.receiveIntoFolder(ADA, "from n1", 1 << 30, sent.input(), replies.output());
+            assertThat(returned.get()).isTrue();
+        }
+        assertThat(files.formerCopies().getFirst().label().lineage().isPresent())
+                .isEqualTo(hasOwnWork);
     }
 
     @Test

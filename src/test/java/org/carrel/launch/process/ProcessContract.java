@@ -163,7 +163,7 @@ abstract class ProcessContract extends LauncherContract<ProcessLauncher> {
         awaitEnd(launch(spec));
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         homes.pack(ADA, packed);
-        homes.setAside(ADA);
+        homes.setAside(ADA, true);
         assertThat(directories.homes().resolve("ada")).doesNotExist();
         homes.unpack(ADA, new ByteArrayInputStream(packed.toByteArray()));
         LaunchSpec read = shell("cat ~/d/note; stat -c %a ~/d/note; rm -rf ~/d && echo mine");

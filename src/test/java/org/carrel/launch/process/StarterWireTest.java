@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.carrel.base.AlertSource.Alert;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
@@ -72,7 +73,7 @@ class StarterWireTest {
             new Request.Pack(ADA, true),
             new Request.Homes(),
             new Request.Unpack(ADA),
-            new Request.SetAside(ADA),
+            new Request.SetAside(ADA, true),
             new Request.ServeCopy(HELD, ADA),
             new Request.ReceiveReplica(ADA, LABEL, 1L << 40),
             new Request.ReceiveBeside(ADA, "from n3, 2026-12-23", 1L << 40),
@@ -134,7 +135,7 @@ class StarterWireTest {
             new Response.FoundChildren(List.of(new Child(7, 0, 4244, Duration.ofMillis(12_345), new Usage(1, 2, 3)))),
             new Response.DirectoriesCreated(
                     new ContainerHost.RunAs(70_000, 70_001, List.of(5, 7), true, "lovelace", "/srv/homes/ada")),
-            new Response.StorageProblem(Optional.of("not mounted")),
+            new Response.StorageProblem(Optional.of(new Alert("files", "not mounted", "mount it"))),
             new Response.HungFiles(List.of("/srv/homes/ada")),
             new Response.Slurm(new SlurmRunner.Output(1, "text", "errors")),
             new Response.Refused("no such program: R"),

@@ -82,7 +82,7 @@ public final class HomeRestore {
         HomeChoice choice = choices.get(owner);
         if (choice == null || !choice.setAside().contains(node) || inUse.contains(owner)) return;
         unpack(owner, tar);
-        files.setAside(owner);
+        files.setAside(owner, false);
         setAside.add(new SetAside(owner, Optional.of(node)));
     }
 

@@ -14,6 +14,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.HomeLocations.Entry;
@@ -110,6 +111,14 @@ public final class HomeRegistry {
     /// Returns all stored locations, including those of accounts that no longer exist.
     public HomeLocations stored() {
         return HomeRecord.locations(records.all());
+    }
+
+    /// Returns whether the node is the last recorded location for the copy's account, which may have been removed.
+    public boolean hadHome(NodeName node, StoredCopy copy) {
+        return storedEntry(copy.user())
+                .filter(last -> last.node().equals(node)
+                        && last.account().equals(copy.label().account()))
+                .isPresent();
     }
 
     /// Returns a number that increases whenever a stored location changes.

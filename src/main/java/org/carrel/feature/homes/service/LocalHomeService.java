@@ -295,7 +295,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
             // files.
             boolean isUnchanged = homeArchives.values().stream()
                     .anyMatch(archive -> archive.user().equals(user));
-            if (isUnchanged && !registry.isHere(user)) files.setAside(user);
+            if (isUnchanged && !registry.isHere(user)) files.setAside(user, true);
         } finally {
             end(user);
         }

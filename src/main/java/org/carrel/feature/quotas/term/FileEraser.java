@@ -15,10 +15,12 @@ import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.api.LastHomeNodes;
 import org.carrel.launch.storage.FormerCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,11 @@ public final class FileEraser implements AlertSource, AutoCloseable {
 
     /// The accounts whose files are deleted without an archive. The key is the account ID, and the value is always
     /// true.
+    private static final RecordType<Boolean> DISCARDED = RecordType.of(
+                    "discarded-accounts", Boolean.class, Boolean::logicalOr, UserRegistry.MAX_USERS)
+            .readBy(NodeGroup.ALL_NODES);
+
+    /// The same request for versions up to 0.10.0. These versions also write it after an archive.
     static final RecordType<Boolean> TYPE = RecordType.of(
                     "erased-accounts", Boolean.class, Boolean::logicalOr, UserRegistry.MAX_USERS)
             .readBy(NodeGroup.ALL_NODES);
@@ -44,26 +51,33 @@ public final class FileEraser implements AlertSource, AutoCloseable {
     private static final Duration MAX_PAUSE = Duration.ofHours(1);
     private static final Duration MAX_PAUSE_WITH_ALERTS = Duration.ofMinutes(1);
 
+    private final ReplicatedMap<Boolean> discarded;
     private final ReplicatedMap<Boolean> erased;
     private final ReplicatedMap<ArchivedHome> archived;
     private final UserRegistry users;
     private final FormerCopies disk;
+    private final LastHomeNodes lastHomes;
     private final NodeName node;
     private final Semaphore requests = new Semaphore(0);
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final Thread thread = Threads.unstarted("file-eraser", this::repeat);
     private volatile List<Alert> alerts = List.of();
 
-    public FileEraser(ReplicatedStore store, UserRegistry users, FormerCopies disk, NodeName node) throws IOException {
+    public FileEraser(
+            ReplicatedStore store, UserRegistry users, FormerCopies disk, LastHomeNodes lastHomes, NodeName node)
+            throws IOException {
+        this.discarded = store.map(DISCARDED);
         this.erased = store.map(TYPE);
         this.archived = store.map(ArchivedHome.TYPE);
         this.users = users;
         this.disk = disk;
+        this.lastHomes = lastHomes;
         this.node = node;
     }
 
     /// Starts a thread as soon as the first request exists.
     public void start() {
+        discarded.subscribe((_, _) -> wake());
         erased.subscribe((_, _) -> wake());
         archived.subscribe((_, _) -> wake());
     }
@@ -75,6 +89,7 @@ public final class FileEraser implements AlertSource, AutoCloseable {
 
     /// Asks all nodes to delete the files of a removed account. This also works on a full disk.
     void requestAll(AccountId removed) throws IOException {
+        discarded.enforce(removed.value(), _ -> true);
         erased.enforce(removed.value(), _ -> true);
         erased.awaitReplication();
     }
@@ -146,17 +161,23 @@ public final class FileEraser implements AlertSource, AutoCloseable {
     }
 
     private boolean mayErase(String key, StoredCopy copy) {
-        return erased.get(key).orElse(false)
-                || archived.get(key)
-                        .filter(home -> home.includes(copy.label(), node))
-                        .isPresent();
+        if (discarded.get(key).orElse(false)) return true;
+        return archived.get(key).map(home -> home.includes(copy.label(), node)).orElseGet(() -> isOfLastHome(copy));
+    }
+
+    /// An earlier version's request does not name an archive. If there is one, it was made from the user's last home.
+    private boolean isOfLastHome(StoredCopy copy) {
+        HomeLabel label = copy.label();
+        if (label.lineage().isEmpty()) return true;
+        NodeName origin = label.transfer().map(HomeLabel.Transfer::from).orElse(node);
+        return !label.lineage().get().equals(FormerCopies.UNKNOWN) && lastHomes.hadHome(origin, copy);
     }
 
     private Alert notArchived(StoredCopy copy) {
         return new Alert(
                 "files",
                 "kept files of the removed user " + copy.user() + " on " + node
-                        + ", because they may contain work that is not in the user's archive",
+                        + ", because they may contain work that is in no archive",
                 "Archive the directory `.aside." + copy.user() + "." + copy.time()
                         + "`, which is next to the home directories on " + node + ", and then delete it");
     }

@@ -3,6 +3,7 @@ package org.carrel.feature.quotas.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -13,6 +14,7 @@ import java.util.Set;
 import org.carrel.auth.Account;
 import org.carrel.auth.registry.UserService;
 import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.cluster.store.Change;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
@@ -24,6 +26,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.quotas.QuotasFixture;
+import org.carrel.launch.storage.FormerCopies;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.RegisteredUsers;
@@ -31,6 +34,8 @@ import org.carrel.support.TestRequest;
 import org.carrel.web.rest.RestApiFixture;
 import org.carrel.web.rest.Route;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests which users and files are deleted at the end of a term.
 class TermServiceTest {
@@ -189,6 +194,23 @@ class TermServiceTest {
         terms.remove(STATS, ada, true);
         fixture.eraser.eraseAll();
         assertThat(fixture.setAside).containsExactly(newerThanRestoredHome, diverged, otherHome);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2"})
+    void a_request_from_an_earlier_version_deletes_only_the_last_home_and_its_replicas(String lastNode)
+            throws Exception {
+        AccountId ada = archiveOn(lastNode);
+        StoredCopy home = setAside(fixture.homeLabel);
+        StoredCopy replica = setAsideReplica(EARLIER, Instant.EPOCH);
+        StoredCopy replaced = setAside(fixture.homeLabel.with(FormerCopies.UNKNOWN));
+        setAside(fixture.homeLabel.accountOnly());
+        users.remove(ADA);
+        fixture.store.receive(List.of(new Change("erased-accounts", ada.value(), BooleanNode.TRUE)), true);
+        fixture.eraser.eraseAll();
+        assertThat(fixture.setAside)
+                .isEqualTo(lastNode.equals("n1") ? List.of(replaced) : List.of(home, replica, replaced));
+        assertThat(fixture.eraser.activeAlerts()).hasSameSizeAs(fixture.setAside);
     }
 
     @Test
