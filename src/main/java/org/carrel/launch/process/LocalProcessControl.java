@@ -315,7 +315,16 @@ final class LocalProcessControl implements ProcessControl {
         // A process that was forked from another session starts in that session's cgroup and must be moved.
         for (ProcStat member : SessionProcesses.of(identity, boot))
             if (!SessionProcesses.isInLeaderGroup(member, identity, true)) cgroups.addProcess(identity, member.pid());
-        if (apart && identity.isAlive(boot)) NativeCalls.renice(identity.pid(), ownNice());
+        if (apart && identity.isAlive(boot)) restorePriority(identity);
+    }
+
+    /// A program may have created more process groups while it started, as RStudio Server does for R. The leader's
+    /// group comes first, so that a group that is created meanwhile inherits the restored priority.
+    private void restorePriority(SessionLeader identity) throws IOException {
+        int nice = ownNice();
+        NativeCalls.renice(identity.pid(), nice);
+        for (ProcStat member : SessionProcesses.of(identity, boot))
+            if (member.session() == identity.pid() && member.nice() != nice) NativeCalls.renice(member.group(), nice);
     }
 
     /// Returns Carrel's own nice value, which sessions inherit. An administrator may have changed it from the

@@ -464,6 +464,16 @@ abstract class ProcessContract extends LauncherContract<ProcessLauncher> {
                 .isEqualTo(nice(ProcessHandle.current().pid()));
     }
 
+    @Test
+    void a_ready_session_has_full_priority_in_all_of_its_process_groups() throws Exception {
+        LaunchSpec spec = shell("bash -c 'set -m; sleep 60 & echo $!; echo up; wait'");
+        Handle handle = launch(spec);
+        awaitLog(spec, "up");
+        launcher.onReady(handle);
+        assertThat(nice(Long.parseLong(log(spec).lines().findFirst().orElseThrow())))
+                .isEqualTo(nice(ProcessHandle.current().pid()));
+    }
+
     private static int nice(long pid) {
         return Proc.stat(pid).orElseThrow().nice();
     }
