@@ -1,6 +1,6 @@
 #!/bin/sh
-# Reports or discards the workspace that RStudio has saved. R must not be running (WorkspaceScript).
-#   workspace.sh report|discard RSTUDIO_DATA_HOME
+# Protects, reports or discards the workspace that RStudio has saved. R must not be running (WorkspaceScript).
+#   workspace.sh protect|report|discard RSTUDIO_DATA_HOME
 # shellcheck disable=SC3013  # POSIX has -nt since 2024, and shells have had it for much longer.
 cd "$2" 2>/dev/null || exit 0
 
@@ -8,6 +8,23 @@ if [ "$1" = discard ]; then
     # Unsaved documents and the command history are stored elsewhere, and are kept.
     exec rm -rf sessions/active/session-*/suspended-session-data suspended-session ctx
 fi
+
+# An uncompressed file is a list, which ends with R's code for NULL (serialize.c).
+is_complete() {
+    case $(head -c 4 "$1" | LC_ALL=C tr -cd A-Z0-9) in
+    RDX2 | RDX3) [ "$(tail -c 4 "$1" | od -An -tx1)" = ' 00 00 00 fe' ] ;;
+    *) [ -s "$1" ] ;;
+    esac
+}
+
+# R ignores a failure to write the last block, so on a full disk it replaces a good file with a truncated one. While R
+# runs, a second link keeps the good file.
+for file in sessions/active/session-*/suspended-session-data/environment; do
+    [ -f "$file" ] || continue
+    if is_complete "$file"; then rm -f "$file-previous"; else mv -f "$file-previous" "$file"; fi
+    [ "$1" != protect ] || ! is_complete "$file" || ln "$file" "$file-previous"
+done 2>/dev/null
+[ "$1" = report ] || exit 0
 
 latest=
 for flag in sessions/active/session-*/properites/running; do
@@ -17,9 +34,9 @@ done
 [ -n "$latest" ] || exit 0
 
 # A forced suspension claims success even on a full disk (RSuspend.cpp). However, each save writes its time and
-# `rversion` first, and replaces `environment` only when that file is complete.
+# `rversion` first, and replaces `environment` last.
 saved=${latest%/properites/*}/suspended-session-data
-if [ "$(head -c 1 "$latest")" = 0 ] && [ -s "$saved/environment" ] && [ -s "$saved/rversion" ] &&
+if [ "$(head -c 1 "$latest")" = 0 ] && is_complete "$saved/environment" 2>/dev/null && [ -s "$saved/rversion" ] &&
     ! [ "$saved/rversion" -nt "$saved/environment" ] && ! [ "${latest%/*}/suspend_timestamp" -nt "$saved/environment" ]; then
     echo "carrel: the workspace was saved ($(stat -c %s "$saved/environment") bytes)"
 else

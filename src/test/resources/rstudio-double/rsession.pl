@@ -323,10 +323,6 @@ sub typed {
     }
     if ($text =~ /^(\w+) <- "(.*)"$/) { $kept->{$1} = $2 }
     elsif ($text =~ /^Sys\.setenv\((\w+) = "(.*)"\)$/) { $ENV{$1} = $2 }
-    elsif ($text =~ /^rm\((\w+)\)$/) {
-        run_in_r("$1 <- 1", "for (hook in getHook('rstudio.sessionInit')) hook(!$resumed)", $text);
-        delete $kept->{$1};
-    }
     elsif ($text =~ /^cat\("<<", (.*), ">>", sep = ""\)$/) {
         my $value = evaluate("$1");
         defined $value

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.domain.session.Workspace;
 
-/// The script that reports or discards RStudio's saved workspace. It always runs with the user's own rights.
+/// The script that protects, reports or discards RStudio's saved workspace. It always runs with the user's own rights.
 public final class WorkspaceScript {
     public static final String NAME = "workspace.sh";
     public static final String TEXT = read();

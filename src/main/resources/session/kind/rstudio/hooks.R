@@ -10,24 +10,64 @@ local(envir = new.env(parent = baseenv()), {
   })
   setHook("shiny.onAppStop", function(url) unlink(port_file))
 
-  # RStudio keeps the restored file, and falls back on it after a crash. Once the user removes one of its objects, the
-  # file would only take up space and bring that object back.
-  delete_saved_objects_when_stale <- function() {
-    restored <- ls(globalenv())
-    if (length(restored) == 0) return()
+  # R has just read the Renviron files. The next session must read them again instead of restoring their values.
+  add_variables_for_resume_sh <- function() {
+    file <- file.path(state, "carrel-variables")
+    variables <- grep("^[A-Za-z_][A-Za-z0-9_]*$", names(Sys.getenv()), value = TRUE)
+    cat(sprintf("%s\n", setdiff(sprintf("^%s=", variables), readLines(file))), file = file, sep = "", append = TRUE)
+  }
+
+  # RStudio keeps the restored file, and falls back on it after a crash. Once the user has removed all of its objects,
+  # the file would only take up space.
+  delete_when_stale <- function(file, objects) {
+    visible <- objects[!startsWith(objects, ".")]
+    if (length(visible) == 0) return()
     addTaskCallback(name = "carrel", function(...) {
-      if (all(restored %in% names(globalenv()))) return(TRUE)
-      unlink(Sys.glob(file.path(state, "sessions/active/session-*/suspended-session-data/environment")))
+      if (any(visible %in% names(globalenv()))) return(TRUE)
+      unlink(paste0(file, c("", "-previous")))
       FALSE
     })
   }
 
-  mention_other_versions <- function() {
-    for (file in Sys.glob(file.path(state, "workspaces/R-*/suspended-session-data/environment")))
-      cat("To load the objects that you saved with another version of R, run load(", deparse(file), ")\n", sep = "")
+  # The directory's name exempts the file from the disk quota.
+  set_aside <- function(file) {
+    if (!isTRUE(file.size(file) > 0)) return()
+    directory <- file.path(tempfile("unrestored-", file.path(state, "workspaces")), "suspended-session-data")
+    dir.create(directory, recursive = TRUE)
+    if (file.rename(file, file.path(directory, "environment"))) unlink(paste0(file, "-previous"))
   }
 
+  replace_load <- function(replacement) {
+    was_locked <- bindingIsLocked("load", baseenv())
+    unlockBinding("load", baseenv())
+    assign("load", replacement, baseenv())
+    if (was_locked) lockBinding("load", baseenv())
+  }
+
+  # If the objects cannot be loaded, RStudio continues without them, and later saves an empty workspace over them. No
+  # hook reports that failure, so load() is wrapped until RStudio has called it (RSearchPath.cpp).
+  original_load <- load
+  guarded_load <- function(file, envir = parent.frame(), ...) {
+    is_restore <- any(grepl("/(session-[^/]+/suspended-session-data|ctx/ctx-[^/]*)/environment$", file))
+    if (!is_restore) return(original_load(file, envir, ...))
+    replace_load(original_load)
+    on.exit(set_aside(file))
+    objects <- original_load(file, envir, ...)
+    on.exit()
+    delete_when_stale(file, objects)
+    invisible(objects)
+  }
+
+  mention <- function(directories, message) {
+    for (file in Sys.glob(file.path(state, "workspaces", directories, "suspended-session-data/environment")))
+      cat(sprintf(message, deparse(file)), "\n", sep = "")
+  }
+
+  try(suppressWarnings(add_variables_for_resume_sh()), silent = TRUE)
+  replace_load(guarded_load)
   setHook("rstudio.sessionInit", function(is_new) {
-    if (is_new) mention_other_versions() else delete_saved_objects_when_stale()
+    replace_load(original_load)
+    if (is_new) mention("R-*", "To load the objects that you saved with another version of R, run load(%s)")
+    mention("unrestored-*", "R could not restore a saved workspace. To try again, run load(%s). Then delete that file.")
   })
 })

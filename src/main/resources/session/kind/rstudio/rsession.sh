@@ -32,13 +32,18 @@ await_previous_r() (
     return 1
 )
 
+# Only one copy of this script may decide to start R. Any other failure than a held lock must not prevent the start.
+exec 9<"$0"
+flock -n 9 2>/dev/null || [ $? != 1 ] || exit 0
 await_previous_r || exit 0
 if [ -f "$CARREL_RSTUDIO_TMP/r.pid" ]; then clean_up_after_previous_r; else /bin/sh "$carrel_base/resume.sh"; fi
+/bin/sh "$carrel_base/workspace.sh" protect "$RSTUDIO_DATA_HOME"
 # A killed R leaves this flag set, and the next R does not write it before its first command.
 for carrel_flag in "$RSTUDIO_DATA_HOME"/sessions/active/session-*/properites/executing; do
     [ ! -f "$carrel_flag" ] || printf 0 >"$carrel_flag"
 done
 echo $$ >"$CARREL_RSTUDIO_TMP/r.pid"
+exec 9<&-
 
 # R always runs the file in R_TESTS (base/R/Rprofile), so the site's and the user's profiles stay untouched.
 export R_TESTS="$carrel_base/hooks.R"

@@ -1,6 +1,7 @@
 package org.carrel.session.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -111,17 +112,13 @@ class RStudioSuspensionTest {
     }
 
     @Test
-    void the_saved_objects_are_deleted_when_the_user_removes_one_of_them() throws Exception {
+    void the_saved_objects_are_deleted_when_the_user_has_removed_them() throws Exception {
+        assumeTrue(RStudioServerDouble.isReal(), "RStudioScriptsTest covers this with plain R");
         start();
         keepAndStop("kept");
         RStudioPage page = start();
         assertThat(page.value("x")).isEqualTo("kept");
         assertThat(saved().resolve("environment")).exists();
-        // RStudio runs its hook a second after it has restored the objects.
-        if (RStudioServerDouble.isReal())
-            Await.until(
-                    "the hook has run",
-                    () -> page.value("toString(getTaskCallbackNames())").contains("carrel"));
         page.type("rm(x)");
         Await.until(
                 "the file is deleted",

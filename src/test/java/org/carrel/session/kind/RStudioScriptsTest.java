@@ -1,0 +1,142 @@
+package org.carrel.session.kind;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.carrel.launch.WorkspaceScript;
+import org.carrel.support.Await;
+import org.carrel.support.Needs;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Runs the scripts around RStudio's R with a plain R, which saves and restores with the same calls as RStudio.
+@Needs(Needs.Thing.R)
+@Timeout(120)
+class RStudioScriptsTest {
+    private static final String SAVED = "sessions/active/session-1/suspended-session-data";
+    private static final String SAVE = "save.image('" + SAVED + "/environment', compress = FALSE)";
+    private static final String RESTORE = "try(base:::load('" + SAVED + "/environment'))";
+    private static final String INITIALIZE = "for (hook in getHook('rstudio.sessionInit')) hook(FALSE)";
+
+    @TempDir
+    Path home;
+
+    private Path temporary;
+    private Path saved;
+
+    @BeforeEach
+    void install() throws IOException {
+        temporary = Files.createDirectories(home.resolve("tmp/rstudio"));
+        saved = Files.createDirectories(home.resolve(SAVED));
+        for (var script : BundledFiles.read("/session/kind/rstudio/", List.of("rsession.sh", "resume.sh", "hooks.R"))
+                .entrySet()) Files.writeString(home.resolve(script.getKey()), script.getValue());
+        Files.writeString(home.resolve(WorkspaceScript.NAME), WorkspaceScript.TEXT);
+        Files.copy(home.resolve("rsession.sh"), temporary.resolve("rsession"));
+        Files.writeString(
+                temporary.resolve("environment"),
+                "export HOME=%1$s RSTUDIO_DATA_HOME=%1$s CARREL_RSTUDIO_TMP=%2$s CARREL_RSESSION=Rscript\n"
+                        .formatted(home, temporary));
+        Files.writeString(
+                Files.createDirectory(saved.resolveSibling("properites")).resolve("running"), "0");
+        Files.writeString(saved.resolve("rversion"), "4.2.2");
+    }
+
+    @Test
+    void saved_objects_survive_a_crash_until_the_user_has_removed_all_of_them() throws Exception {
+        session("thesis <- 'kept'; scratch <- 1", SAVE);
+        session(RESTORE, INITIALIZE, "rm(scratch)");
+        assertThat(session(RESTORE, INITIALIZE, "cat(thesis)", "rm(thesis, scratch)"))
+                .isEqualTo("kept");
+        assertThat(saved).isDirectoryNotContaining("glob:**/environment*");
+    }
+
+    @Test
+    void a_workspace_that_r_cannot_load_is_not_overwritten() throws Exception {
+        session("thesis <- 'kept'; large <- raw(8e7)", SAVE);
+        assertThat(session("mem.maxVSize(70)", RESTORE, "cat(exists('thesis'))", SAVE))
+                .endsWith("FALSE");
+
+        String advice = session(RESTORE, INITIALIZE);
+        assertThat(advice).contains("could not restore");
+        assertThat(session(advice.replaceAll("(?s).*(load\\(.*\\)).*", "$1"), "cat(thesis)"))
+                .endsWith("kept");
+    }
+
+    @Test
+    void startup_code_can_load_its_own_files() throws Exception {
+        assertThat(session("x <- 1; save(x, file = 'own'); rm(x)", "local({ load('own'); cat(ls()) })", "cat(ls())"))
+                .isEqualTo("x");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4096})
+    void a_truncated_save_is_reported_and_keeps_the_previous_workspace(int writtenBytes) throws Exception {
+        session("thesis <- 'kept'", SAVE);
+        assertThat(report()).contains("was saved");
+        session(RESTORE, "more <- numeric(600)", "cat('4.2.2', file = '" + SAVED + "/rversion')", SAVE);
+        Path file = saved.resolve("environment");
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), writtenBytes));
+
+        assertThat(report()).contains("was not saved");
+        assertThat(session(RESTORE, "cat(thesis)", SAVE)).isEqualTo("kept");
+        assertThat(report()).contains("was saved");
+        assertThat(saved.resolve("environment-previous")).doesNotExist();
+    }
+
+    @Test
+    void variables_from_renviron_are_not_restored() throws Exception {
+        Files.writeString(home.resolve(".Renviron"), "API_KEY=old\n");
+        session();
+        Files.writeString(saved.resolve("environment_vars"), "API_KEY=\"old\"\nMINE=\"1\"\n");
+        Files.delete(home.resolve(".Renviron"));
+        session();
+        assertThat(saved.resolve("environment_vars")).hasContent("MINE=\"1\"");
+    }
+
+    @Test
+    void no_second_r_starts_while_the_first_is_being_prepared() throws Exception {
+        Files.writeString(home.resolve("resume.sh"), "mkdir preparing 2>/dev/null && cat");
+        Process first = startR("cat('started')");
+        try (var _ = first.getOutputStream()) {
+            Await.until("the first R is being prepared", () -> Files.exists(home.resolve("preparing")));
+            assertThat(output(startR("cat('started')"))).isEmpty();
+        }
+        assertThat(output(first)).isEqualTo("started");
+    }
+
+    private String session(String... commands) throws Exception {
+        Files.deleteIfExists(temporary.resolve("r.pid"));
+        return output(startR(commands));
+    }
+
+    private Process startR(String... commands) throws IOException {
+        Files.write(home.resolve("commands.R"), List.of(commands));
+        return start("sh", temporary + "/rsession", "--default-packages=base", "commands.R");
+    }
+
+    private String report() throws Exception {
+        return output(start("sh", WorkspaceScript.NAME, "report", home.toString()));
+    }
+
+    private Process start(String... command) throws IOException {
+        return new ProcessBuilder(command)
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .start();
+    }
+
+    private static String output(Process process) throws Exception {
+        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(text).isZero();
+        return text;
+    }
+}
