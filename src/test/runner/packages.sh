@@ -29,7 +29,6 @@ full|libstatistics-r-io-perl|test -e /usr/share/perl5/Statistics/R/IO/Rserve.pm|
 full|nginx|test -x /usr/sbin/nginx|a reverse proxy in front of Carrel
 full|haproxy|test -x /usr/sbin/haproxy|a reverse proxy in front of Carrel
 full|apache2-bin|test -x /usr/sbin/apache2|a reverse proxy in front of Carrel
-full|e2fsprogs|have /sbin/mkfs.ext4|disks that lose unwritten data in a power cut
 full|strace|have strace|counting the system calls of a request
 full|python3-pip|test -d /usr/lib/python3/dist-packages/pip|personal Python packages
 full|python3-django|test -d /usr/lib/python3/dist-packages/django|a Python web app
@@ -46,7 +45,7 @@ full|iptables|test -x /usr/sbin/iptables|simulated packet loss
 full|libfaketime|has_file /usr/lib/*/faketime/libfaketimeMT.so.1|simulated clock jumps
 full|systemd|test -x /usr/bin/systemd-analyze|testing the service unit
 full|dbus|test -x /usr/bin/dbus-daemon|systemd in a booted test system
-full|e2fsprogs|test -x /usr/sbin/mkfs.ext4|the disk of a booted test system
+full|e2fsprogs|test -x /usr/sbin/mkfs.ext4|the disks of a booted test system and of power cuts
 full|user-mode-linux|have linux.uml|the kernel of a booted test system'
 APT_UPDATE_ATTEMPTS=4
 

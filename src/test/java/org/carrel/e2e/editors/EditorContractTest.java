@@ -185,7 +185,7 @@ record EditorContractTest(Editor editor, Origin origin) {
 
     @Test
     @Order(7)
-    void the_user_is_told_which_memory_limit_killed_a_process_and_the_session_becomes_idle() throws Exception {
+    void the_toolbar_names_the_memory_limit_that_killed_a_process_and_the_session_becomes_idle() throws Exception {
         sitting.submit(editor.language.allocateFourGigabytes());
         sitting.await("the kernel kills the process", () -> server.hasMemoryKill(sitting.id));
         Instant killed = Instant.now();

@@ -24,7 +24,7 @@ import org.carrel.support.Await;
 /// One user's visit to an editor, from signing in to closing the browser. Input goes through the page. Results come
 /// back in files, because terminals draw their text on a canvas.
 public final class Sitting implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("carrel.timeout", 180));
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration TERMINAL_RETRY = Duration.ofSeconds(3);
     private static final Path FILES = createSharedDirectory();
 
