@@ -44,7 +44,12 @@ my $library_paths = $ENV{R_LIBS_USER} // '';
 my $startup_file = delete $ENV{R_TESTS};
 my $app;
 chdir $home;
-my $profile = -f '.Rprofile' ? slurp('.Rprofile') : '';
+my ($preferences) = grep { -f } map { "$_/rstudio/rstudio-prefs.json" } split /:/, $ENV{XDG_CONFIG_DIRS} // '';
+# Only the preference makes a resumed R run its profile. The option for its default has no effect (UserPrefs.cpp).
+my $runs_profile = !grep({ -d } glob "$base/session-*/suspended-session-data")
+    || $preferences && $json->decode(slurp($preferences))->{run_rprofile_on_resume};
+my $profile = $runs_profile && -f '.Rprofile' ? slurp('.Rprofile') : '';
+$library_paths = $1 if $profile =~ /\.libPaths\("(.*)"\)/;
 sleep $1 if $profile =~ /Sys\.sleep\((\d+)\)/;
 exit 1 if $profile =~ /\bq\(/;
 my ($directory, $kept, $resumed) = open_state();

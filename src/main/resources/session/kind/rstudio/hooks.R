@@ -4,6 +4,10 @@ local(envir = new.env(parent = baseenv()), {
   state <- Sys.getenv("RSTUDIO_DATA_HOME")
   port_file <- file.path(Sys.getenv("CARREL_RSTUDIO_TMP"), "app-port")
 
+  # RStudio has read the preferences from rsession.sh. Their directory would now hide the machine's themes and fonts.
+  config <- sub("^[^:]*/tmp/rstudio/defaults(:|$)", "", Sys.getenv("XDG_CONFIG_DIRS"))
+  if (nzchar(config)) Sys.setenv(XDG_CONFIG_DIRS = config) else Sys.unsetenv("XDG_CONFIG_DIRS")
+
   # To RStudio, a running app is a command like any other. report.sh checks whether anybody has the app open.
   setHook("shiny.onAppStart", function(url) {
     try(writeLines(sprintf("%04X", as.integer(sub(".*:", "", url))), port_file), silent = TRUE)

@@ -32,6 +32,20 @@ await_previous_r() (
     return 1
 )
 
+# Prints the machine's preferences with one more default. RStudio reads its option for that default only after R has
+# started (UserPrefsComputedLayer.cpp).
+print_preferences() (
+    IFS=:
+    for directory in ${XDG_CONFIG_DIRS:-} /etc; do
+        machine=$(cat "$directory/rstudio/rstudio-prefs.json" 2>/dev/null) && break
+    done
+    case $machine in
+    *'"run_rprofile_on_resume"'*) printf %s "$machine" ;;
+    *'"'*) printf '{"run_rprofile_on_resume": true, %s' "${machine#*\{}" ;;
+    *) echo '{"run_rprofile_on_resume": true}' ;;
+    esac
+)
+
 # Only one copy of this script may decide to start R. Any other failure than a held lock must not prevent the start.
 exec 9<"$0"
 flock -n 9 2>/dev/null || [ $? != 1 ] || exit 0
@@ -48,4 +62,7 @@ exec 9<&-
 # R always runs the file in R_TESTS (base/R/Rprofile), so the site's and the user's profiles stay untouched.
 export R_TESTS="$carrel_base/hooks.R"
 # The saved library paths are dropped, so a project's profile, such as renv's, must set its own again.
+mkdir -p "$CARREL_RSTUDIO_TMP/defaults/rstudio" &&
+    print_preferences >"$CARREL_RSTUDIO_TMP/defaults/rstudio/rstudio-prefs.json" &&
+    export XDG_CONFIG_DIRS="$CARREL_RSTUDIO_TMP/defaults${XDG_CONFIG_DIRS:+:$XDG_CONFIG_DIRS}"
 exec "$CARREL_RSESSION" "$@" --session-rprofile-on-resume-default 1

@@ -81,6 +81,14 @@ class RStudioSuspensionTest {
     }
 
     @Test
+    void a_resumed_r_has_the_library_that_its_profile_adds() throws Exception {
+        writeProfile(".libPaths(\"" + library("project-library") + "\")");
+        start();
+        keepAndStop("kept");
+        assertThat(start().value("toString(.libPaths())")).contains("project-library");
+    }
+
+    @Test
     void a_workspace_from_0_10_0_resumes_without_its_variables() throws Exception {
         configure(Map.of("REMOVED", "1"));
         start();
@@ -184,7 +192,9 @@ class RStudioSuspensionTest {
         Files.createFile(
                 Files.createDirectories(directory.resolve("etc/rstudio")).resolve("session-rpc-key"));
         configure(Map.of("XDG_CONFIG_DIRS", directory + "/etc"));
-        assertThat(variable(start(), "XDG_CONFIG_DIRS")).isEqualTo(directory + "/etc");
+        assertThat(variable(start(), "XDG_CONFIG_DIRS"))
+                .endsWith(directory + "/etc")
+                .doesNotContain("/tmp/rstudio:");
     }
 
     @Test

@@ -2,10 +2,13 @@ package org.carrel.session.kind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import org.carrel.launch.WorkspaceScript;
@@ -100,6 +103,22 @@ class RStudioScriptsTest {
         Files.delete(home.resolve(".Renviron"));
         session();
         assertThat(saved.resolve("environment_vars")).hasContent("MINE=\"1\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{ }", "{\n\"panes\": {\"a\": \"%s\"}}", "{\"run_rprofile_on_resume\": false}"})
+    void the_machines_preferences_still_apply(String preferences) throws Exception {
+        Files.writeString(
+                Files.createDirectories(home.resolve("etc/rstudio")).resolve("rstudio-prefs.json"), preferences);
+        Files.writeString(
+                temporary.resolve("environment"), "export XDG_CONFIG_DIRS=/missing:etc\n", StandardOpenOption.APPEND);
+        assertThat(session("cat(Sys.getenv('XDG_CONFIG_DIRS'))")).isEqualTo("/missing:etc");
+
+        ObjectMapper json = new ObjectMapper();
+        ObjectNode expected = json.createObjectNode().put("run_rprofile_on_resume", true);
+        expected.setAll((ObjectNode) json.readTree(preferences));
+        assertThat(json.readTree(Files.readString(temporary.resolve("defaults/rstudio/rstudio-prefs.json"))))
+                .isEqualTo(expected);
     }
 
     @Test
