@@ -53,8 +53,9 @@ class GuideCommandsTest {
     private boolean exists(String command, String typed) {
         if (BUILD_SCRIPT_COMMANDS.contains(command)) return true;
         String usage = usages.computeIfAbsent(command, name -> MainTest.outputOf((name + " --help").split(" ")));
+        String withBothForms = usage.replaceAll("--\\[no-]([a-z-]+)", "--$1 --no-$1");
         return usage.startsWith("Usage: carrel " + command + " ")
-                && findAll(OPTION, usage, 0).containsAll(findAll(OPTION, typed, 0));
+                && findAll(OPTION, withBothForms, 0).containsAll(findAll(OPTION, typed, 0));
     }
 
     private static List<String> findAll(Pattern what, String text, int group) {

@@ -135,6 +135,8 @@ class RolesTest {
                         NodeCalls.RENEW,
                         // This call returns names and groups to an agent, but no passwords.
                         NodeCalls.USERS,
+                        // This call returns the name and address that Git needs in a user's editor (ADR 90).
+                        FullProtocol.PROTOCOL.find("/v1/author").orElseThrow(),
                         LegacyCourses.CALL,
                         LegacyApps.CHANGES_CALL,
                         PublishingCalls.PIECE,
