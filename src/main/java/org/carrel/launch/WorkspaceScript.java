@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -20,6 +21,16 @@ public final class WorkspaceScript {
 
     private static final Pattern REPORT =
             Pattern.compile("carrel: the workspace was (?:not saved|saved \\(([0-9]{1,18}) bytes\\))$");
+
+    public enum Action {
+        PROTECT,
+        REPORT,
+        DISCARD;
+
+        public String argument() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     private WorkspaceScript() {}
 

@@ -68,10 +68,14 @@ local(envir = new.env(parent = baseenv()), {
   }
 
   try(suppressWarnings(add_variables_for_resume_sh()), silent = TRUE)
+  if (nzchar(Sys.getenv("CARREL_SAFE_MODE"))) {
+    skipped <- Sys.glob(file.path(state, "sessions/active/session-*/suspended-session-data/environment"))
+    for (file in skipped) set_aside(file)
+  }
   replace_load(guarded_load)
   setHook("rstudio.sessionInit", function(is_new) {
     replace_load(original_load)
     if (is_new) mention("R-*", "To load the objects that you saved with another version of R, run load(%s)")
-    mention("unrestored-*", "R could not restore a saved workspace. To try again, run load(%s). Then delete that file.")
+    mention("unrestored-*", "R did not restore a saved workspace. To load it, run load(%s). Then delete that file.")
   })
 })

@@ -61,6 +61,8 @@ exec 9<&-
 
 # R always runs the file in R_TESTS (base/R/Rprofile), so the site's and the user's profiles stay untouched.
 export R_TESTS="$carrel_base/hooks.R"
+# RStudio's Safe Mode skips the restore, and would then save an empty workspace over the user's objects.
+case " $* " in *' --r-restore-workspace'[\ =]'0 '*) export CARREL_SAFE_MODE=1 ;; esac
 # The saved library paths are dropped, so a project's profile, such as renv's, must set its own again.
 mkdir -p "$CARREL_RSTUDIO_TMP/defaults/rstudio" &&
     print_preferences >"$CARREL_RSTUDIO_TMP/defaults/rstudio/rstudio-prefs.json" &&

@@ -100,6 +100,16 @@ class RStudioInUseTest {
         ada.stop();
         assertThat(ada.sessionInfo().at("/workspace/bytes").asLong()).isPositive();
 
+        RStudioSessionClient resumed = startSession("ada");
+        assertThat(directory
+                        .resolve("carrel-u-ada/.local/share/rstudio/sessions/active")
+                        .toFile()
+                        .listFiles())
+                .as("a copy in case the next save fails")
+                .anyMatch(session ->
+                        Files.exists(session.toPath().resolve("suspended-session-data/environment-previous")));
+        resumed.stop();
+
         ada.gateway().requestSession("ada", "{\"app\":\"rstudio\",\"fresh\":true}");
         RStudioSessionClient fresh = startSession("ada");
         fresh.page().initialize();

@@ -22,6 +22,7 @@ import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
 
@@ -283,8 +284,8 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
-    public String runWorkspaceScript(int uid, boolean discards) throws IOException {
-        return rsessions.runWorkspaceScript(uid, discards);
+    public String runWorkspaceScript(int uid, WorkspaceScript.Action action) throws IOException {
+        return rsessions.runWorkspaceScript(uid, action);
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.WorkspaceScript;
 
 /// The operations on sessions' processes and files. They run either directly in this JVM (`LocalProcessControl`) or
 /// through the privileged starter (`StarterClient`).
@@ -62,7 +63,7 @@ interface ProcessControl extends AutoCloseable {
     void signal(RSession session, Signal signal) throws IOException;
 
     /// Runs `WorkspaceScript` as a personal system account, and returns its report.
-    String runWorkspaceScript(int uid, boolean discards) throws IOException;
+    String runWorkspaceScript(int uid, WorkspaceScript.Action action) throws IOException;
 
     /// Returns the processes of a session that each serve one connection.
     List<ForkingServers.Child> children(SessionLeader identity) throws IOException;

@@ -87,6 +87,7 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
         if (holder != null && !holder.equals(spec.id()))
             throw new LaunchException("the account " + name + " already has a session on this node");
         if (spec.environment().containsKey(WorkspaceScript.FRESH_VARIABLE)) discardWorkspace(spec.id(), account.uid());
+        else protectWorkspace(spec.id(), account.uid());
         log.info("session attached to RStudio Server session={} user={} account={}", spec.id(), spec.user(), name);
         return new Handle(
                 NAME,
@@ -94,11 +95,19 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
                 Map.of("session", spec.id().value(), "account", name, "uid", Integer.toString(account.uid())));
     }
 
+    private void protectWorkspace(SessionId id, int uid) {
+        try {
+            processControl.runWorkspaceScript(uid, WorkspaceScript.Action.PROTECT);
+        } catch (IOException e) {
+            log.warn("could not protect the saved workspace from a failed save session={} cause={}", id, e.toString());
+        }
+    }
+
     private void discardWorkspace(SessionId id, int uid) throws LaunchException {
         try {
             if (rescan().stream().anyMatch(session -> session.uid() == uid))
                 throw new IOException("R is still running; quit R first");
-            processControl.runWorkspaceScript(uid, true);
+            processControl.runWorkspaceScript(uid, WorkspaceScript.Action.DISCARD);
         } catch (IOException e) {
             sessionsByUid.remove(uid, id);
             throw new LaunchException("could not delete the saved workspace: " + e.getMessage(), e);
@@ -108,7 +117,7 @@ public final class RSessionLauncher implements Launcher, AttachedServer, GuestSe
     @Override
     public Optional<Workspace> savedWorkspace(Handle handle) throws IOException {
         return WorkspaceScript.parseReport(List.of(
-                processControl.runWorkspaceScript(ParsedHandle.from(handle).uid(), false)));
+                processControl.runWorkspaceScript(ParsedHandle.from(handle).uid(), WorkspaceScript.Action.REPORT)));
     }
 
     private record ParsedHandle(SessionId id, int uid) {

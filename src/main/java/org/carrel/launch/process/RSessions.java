@@ -208,12 +208,12 @@ final class RSessions {
         return processTree;
     }
 
-    String runWorkspaceScript(int uid, boolean discards) throws IOException {
+    String runWorkspaceScript(int uid, WorkspaceScript.Action action) throws IOException {
         Account account = SystemAccounts.of(uid)
                 .filter(_ -> isAllowed(uid))
                 .orElseThrow(() -> new IOException("uid " + uid + " is not a personal system account"));
         String directory = account.home().resolve(DATA_HOME).toString();
-        return runAs(account, WorkspaceScript.TEXT, discards ? "discard" : "report", directory).stream()
+        return runAs(account, WorkspaceScript.TEXT, action.argument(), directory).stream()
                 .findFirst()
                 .orElse("");
     }

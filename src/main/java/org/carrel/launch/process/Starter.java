@@ -241,8 +241,8 @@ final class Starter implements AutoCloseable {
             case Request.LocateRSessions() -> new Response.FoundLocations(processControl.rsessionLocations());
             case Request.MeasureRSession(var session) -> new Response.MeasuredRSession(processControl.use(session));
             case Request.SignalRSession(var signal, var to) -> done(() -> processControl.signal(to, signal));
-            case Request.RunWorkspaceScript(var uid, var discards) ->
-                new Response.WorkspaceReport(processControl.runWorkspaceScript(uid, discards));
+            case Request.RunWorkspaceScript(var uid, var action) ->
+                new Response.WorkspaceReport(processControl.runWorkspaceScript(uid, action));
             case Request.Children(var identity) -> new Response.FoundChildren(processControl.children(identity));
             case Request.EndChild(var identity, var connection) -> done(() -> processControl.end(identity, connection));
             case Request.Sweep(var identity, var directories) ->

@@ -14,6 +14,7 @@ import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
 
@@ -137,8 +138,8 @@ final class StarterClient implements ProcessControl {
     }
 
     @Override
-    public String runWorkspaceScript(int uid, boolean discards) throws IOException {
-        return starter.ask(new Request.RunWorkspaceScript(uid, discards), Response.WorkspaceReport.class)
+    public String runWorkspaceScript(int uid, WorkspaceScript.Action action) throws IOException {
+        return starter.ask(new Request.RunWorkspaceScript(uid, action), Response.WorkspaceReport.class)
                 .text();
     }
 

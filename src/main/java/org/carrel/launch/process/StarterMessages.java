@@ -16,6 +16,7 @@ import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.storage.FileWorkers;
 
@@ -135,7 +136,7 @@ final class StarterMessages {
         record SignalRSession(Signal signal, RSession to) implements Request {}
 
         /// The response is `WorkspaceReport`.
-        record RunWorkspaceScript(int uid, boolean discards) implements Request {}
+        record RunWorkspaceScript(int uid, WorkspaceScript.Action action) implements Request {}
 
         /// The response is `FoundChildren`.
         record Children(SessionLeader identity) implements Request {}

@@ -31,6 +31,7 @@ import org.carrel.launch.GroupFolder;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.StarterMessages.Configuration;
 import org.carrel.launch.process.StarterMessages.Request;
@@ -238,9 +239,9 @@ final class StarterWire {
                     write(writeEnum(out, RequestType.MEASURE_RSESSION), session);
                 case Request.SignalRSession(var signal, var to) ->
                     write(writeEnum(writeEnum(out, RequestType.SIGNAL_RSESSION), signal), to);
-                case Request.RunWorkspaceScript(var uid, var discards) -> {
+                case Request.RunWorkspaceScript(var uid, var action) -> {
                     writeEnum(out, RequestType.RUN_WORKSPACE_SCRIPT).writeInt(uid);
-                    out.writeBoolean(discards);
+                    writeEnum(out, action);
                 }
                 case Request.Children(var identity) -> write(writeEnum(out, RequestType.CHILDREN), identity);
                 case Request.EndChild(var identity, var connection) -> {
@@ -316,7 +317,8 @@ final class StarterWire {
             case LOCATE_RSESSIONS -> new Request.LocateRSessions();
             case MEASURE_RSESSION -> new Request.MeasureRSession(rsession(in));
             case SIGNAL_RSESSION -> new Request.SignalRSession(readEnum(in, Signal.values()), rsession(in));
-            case RUN_WORKSPACE_SCRIPT -> new Request.RunWorkspaceScript(in.getInt(), readBoolean(in));
+            case RUN_WORKSPACE_SCRIPT ->
+                new Request.RunWorkspaceScript(in.getInt(), readEnum(in, WorkspaceScript.Action.values()));
             case CHILDREN -> new Request.Children(identity(in));
             case END_CHILD -> new Request.EndChild(identity(in), in.getLong());
             case SWEEP -> new Request.Sweep(identity(in), text(in));

@@ -30,6 +30,7 @@ import org.carrel.launch.GroupFolder;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.StarterMessages.Configuration;
 import org.carrel.launch.process.StarterMessages.Request;
@@ -87,7 +88,7 @@ class StarterWireTest {
             new Request.Erase(HELD),
             new Request.BringBack(HELD, ADA, ACCOUNT, "from n1"),
             new Request.RSessions(),
-            new Request.RunWorkspaceScript(1001, true),
+            new Request.RunWorkspaceScript(1001, WorkspaceScript.Action.DISCARD),
             new Request.LocateRSessions(),
             new Request.MeasureRSession(R),
             new Request.SignalRSession(Signal.USR2, R),

@@ -67,9 +67,20 @@ class RStudioScriptsTest {
         session("thesis <- 'kept'; large <- raw(8e7)", SAVE);
         assertThat(session("mem.maxVSize(70)", RESTORE, "cat(exists('thesis'))", SAVE))
                 .endsWith("FALSE");
+        assertThesisCanBeLoaded();
+    }
 
+    @Test
+    void a_workspace_that_safe_mode_skips_is_not_overwritten() throws Exception {
+        session("thesis <- 'kept'", SAVE);
+        Files.writeString(home.resolve("save.R"), SAVE);
+        output(start("sh", temporary + "/rsession", "--default-packages=base", "save.R", "--r-restore-workspace", "0"));
+        assertThesisCanBeLoaded();
+    }
+
+    private void assertThesisCanBeLoaded() throws Exception {
         String advice = session(RESTORE, INITIALIZE);
-        assertThat(advice).contains("could not restore");
+        assertThat(advice).contains("did not restore");
         assertThat(session(advice.replaceAll("(?s).*(load\\(.*\\)).*", "$1"), "cat(thesis)"))
                 .endsWith("kept");
     }
