@@ -3,6 +3,7 @@ package org.carrel.launch.process;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -97,7 +98,7 @@ public final class HomesStorage {
     /// @throws Unavailable if the directory is not this node's storage
     Optional<String> verify() throws IOException {
         Optional<Recorded> recorded = recorded();
-        Optional<String> found = identityOf(homes).read();
+        Optional<String> found = readIdentity();
         if (recorded.isEmpty() || leavesNothingBehind(recorded.get(), found)) {
             if (found.isEmpty()) verifyFirstUse();
             return found;
@@ -115,6 +116,16 @@ public final class HomesStorage {
         // This is a new local disk. The uids are in the state directory, and replicas bring the homes back.
         if (isLocal() && found.isEmpty()) return Optional.of(before.identity());
         throw unavailable("the directory is not the storage that this node used before");
+    }
+
+    /// A read that has waited for a hung mount fails when an administrator replaces that mount. A second read reaches
+    /// the new mount.
+    private Optional<String> readIdentity() throws IOException {
+        try {
+            return identityOf(homes).read();
+        } catch (FileSystemException interrupted) {
+            return identityOf(homes).read();
+        }
     }
 
     /// If the homes were copied to a file system that is mounted over them, the outdated originals have the same
