@@ -19,7 +19,7 @@ import org.carrel.web.rest.Route;
 
 /// Lets `carrel setup` start a session before any user can sign in. The session belongs to the reserved user of the
 /// local socket, so it touches no person's files.
-record TestSessionResources(Starts starts) {
+public record TestSessionResources(Starts starts) {
     static final String PATH = ApiProtocol.ROOT + "/test-sessions";
 
     @RequiredFields
@@ -28,7 +28,7 @@ record TestSessionResources(Starts starts) {
     @RequiredFields
     record TestSessionInfo(String id) {}
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(Route.post(PATH, "startTestSession", "Start a session of an app as a test")
                 .requires(AccessRule.LOCAL_SOCKET)
                 .requestBody(TestSessionRequest.class)

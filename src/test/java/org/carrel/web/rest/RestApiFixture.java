@@ -87,6 +87,7 @@ import org.carrel.feature.publishing.web.PublishedMapper;
 import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.feature.quotas.QuotasFixture;
 import org.carrel.feature.revisions.FakeRevisions;
+import org.carrel.feature.setup.TestSessionResources;
 import org.carrel.feature.usage.UsageResources;
 import org.carrel.feature.usage.api.ResourceConsumption;
 import org.carrel.feature.usage.api.UsageCategory;
@@ -296,6 +297,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(new PoolResources(pools, audited::add).routes());
         routes.addAll(ledger.routes());
         routes.addAll(new BackupResources(backups, audited::add).routes());
+        routes.addAll(new TestSessionResources(agent).routes());
         routes.addAll(new NodeCheckResources(() -> new NodeCheck("none", List.of(), List.of())).routes());
         routes.addAll(new JoinTokenResources(
                         (life, roles) -> {
