@@ -70,7 +70,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     public static final NodeName NODE = new NodeName("n1");
 
     public final FakeUsers users = new FakeUsers();
-    private final int capacity;
+    public volatile int capacity;
     private final List<Entry> entries = new ArrayList<>();
     private final Map<SessionId, Session> sessions = new LinkedHashMap<>();
     private final Map<SessionId, Sample> samples = new HashMap<>();

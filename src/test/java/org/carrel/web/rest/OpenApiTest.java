@@ -118,6 +118,8 @@ class OpenApiTest {
         fixture.agent.machines = List.of(new MachineApp(new AppId("desk"), "rstudio", "Desk", "", Audience.EVERYBODY));
         fixture.courses.courses.store().put(COURSE);
         fixture.schedules.addFinishedRun();
+        // Several routes start a session.
+        fixture.agent.capacity = 10;
         fixture.pools.requestMachine("rstudio", new UserId("root"));
         fixture.revokedNodes.revoke("0000000000000007");
         Path picture = Path.of("src/main/resources/web/logo.svg");
@@ -155,7 +157,9 @@ class OpenApiTest {
                 continue;
             }
             Answer.Whole whole = (Answer.Whole) answer;
-            assertThat(whole.status()).as(route.id()).isBetween(200, 299);
+            assertThat(whole.status())
+                    .as("%s: %s", route.id(), new String(whole.body(), StandardCharsets.UTF_8))
+                    .isBetween(200, 299);
             assertMatchesSchema(route, whole);
         }
     }
