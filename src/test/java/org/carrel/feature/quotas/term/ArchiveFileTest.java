@@ -90,6 +90,8 @@ class ArchiveFileTest {
         try (TarArchiveOutputStream tar = new TarArchiveOutputStream(bytes)) {
             TarArchiveEntry entry = new TarArchiveEntry("notes");
             entry.setSize(4000);
+            // The default is the current second, so two archives could differ.
+            entry.setModTime(0);
             tar.putArchiveEntry(entry);
             tar.write(new byte[4000]);
             tar.closeArchiveEntry();
