@@ -4,6 +4,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The real editors, and the clicks and keys with which a user works in each of them.
@@ -80,7 +81,12 @@ public enum Editor {
     VSCODE("code", Language.PYTHON, ".explorer-item") {
         @Override
         Page openTerminal(Page page) {
-            page.getByText("Yes, I trust the authors").click();
+            // A restored terminal asks a second question, and either one can come first.
+            Locator trust = page.getByText(Pattern.compile("Yes, I trust the authors|Trust Folder & Continue"));
+            trust.click();
+            page.addLocatorHandler(trust, Locator::click);
+            // The pointer would otherwise rest on the terminal's tab, whose tooltip takes the focus.
+            page.locator(".part.statusbar").hover();
             page.keyboard().press("Control+Shift+Backquote");
             page.locator(".terminal.xterm.focus").waitFor();
             return page;
@@ -147,6 +153,8 @@ public enum Editor {
     void type(Page terminal, String command) {
         showTerminal(terminal);
         terminal.locator(".xterm:visible .xterm-helper-textarea").last().focus();
+        // If xterm.js has missed the release of a key, it ignores inserted text until the next release.
+        terminal.keyboard().press("Shift");
         // Single keys are slow, but the classic notebook's terminal accepts nothing else.
         if (this == NOTEBOOK) terminal.keyboard().type(command);
         else terminal.keyboard().insertText(command);
