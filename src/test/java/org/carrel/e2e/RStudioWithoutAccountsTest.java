@@ -45,7 +45,6 @@ class RStudioWithoutAccountsTest {
         }
     }
 
-    /// A stopped process stands for a call into native code, during which R does not react to signals.
     @Test
     @Timeout(400)
     void a_stop_waits_for_a_long_native_call_and_reports_the_loss_if_the_call_never_returns(@TempDir Path bin)
@@ -54,12 +53,12 @@ class RStudioWithoutAccountsTest {
         try (RunningCarrel carrel = RunningCarrel.up(settings)) {
             RStudioSessionClient ada = open(carrel, "ada");
             RStudioSessionClient ben = open(carrel, "ben");
-            String slow = ada.page().value("Sys.getpid()");
-            ThreeMachines.run("kill", "-STOP", slow, ben.page().value("Sys.getpid()"));
+            Process slowCall = blockMainThread(ada);
+            blockMainThread(ben);
             for (RStudioSessionClient client : List.of(ada, ben))
                 carrel.send("admin", "DELETE", "/api/v1/sessions/" + client.session(), "");
             Thread.sleep(Duration.ofSeconds(90));
-            ThreeMachines.run("kill", "-CONT", slow);
+            slowCall.destroy();
             assertThat(carrel.awaitState("ada", ada.session(), "ended")
                             .at("/workspace/state")
                             .asText())
@@ -69,6 +68,18 @@ class RStudioWithoutAccountsTest {
                             .asText())
                     .isEqualTo("lost");
         }
+    }
+
+    /// Stands for a call into native code, which lasts until R or the returned process ends. SIGSTOP would not do:
+    /// rserver exits after a minute, and the kernel sends SIGHUP to an orphaned group with a stopped process.
+    private static Process blockMainThread(RStudioSessionClient client) throws Exception {
+        String pid = client.page().value("Sys.getpid()");
+        Process tracer =
+                new ProcessBuilder("strace", "-o", "/dev/null", "-e", "inject=all:delay_enter=300s", "-p", pid).start();
+        Await.until(
+                "R is blocked",
+                () -> Files.readString(Path.of("/proc", pid, "status")).contains("tracing stop"));
+        return tracer;
     }
 
     private static Object uidOf(RStudioSessionClient client) throws Exception {
