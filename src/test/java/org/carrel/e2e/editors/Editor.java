@@ -85,7 +85,7 @@ public enum Editor {
             Locator trust = page.getByText(Pattern.compile("Yes, I trust the authors|Trust Folder & Continue"));
             trust.click();
             page.addLocatorHandler(trust, Locator::click);
-            // The pointer would otherwise rest on the terminal's tab, whose tooltip takes the focus.
+            // Playwright runs that handler before a pointer action, but not before a key.
             page.locator(".part.statusbar").hover();
             page.keyboard().press("Control+Shift+Backquote");
             page.locator(".terminal.xterm.focus").waitFor();
@@ -152,9 +152,10 @@ public enum Editor {
 
     void type(Page terminal, String command) {
         showTerminal(terminal);
-        terminal.locator(".xterm:visible .xterm-helper-textarea").last().focus();
-        // If xterm.js has missed the release of a key, it ignores inserted text until the next release.
-        terminal.keyboard().press("Shift");
+        // VS Code pins a scrolled command in a second terminal, which ignores input.
+        terminal.locator(".xterm:visible .xterm-helper-textarea:not(.terminal-sticky-scroll *)")
+                .last()
+                .focus();
         // Single keys are slow, but the classic notebook's terminal accepts nothing else.
         if (this == NOTEBOOK) terminal.keyboard().type(command);
         else terminal.keyboard().insertText(command);
