@@ -10,9 +10,4 @@ public interface AlertSource {
 
     /// Returns the alerts that are currently active.
     List<Alert> activeAlerts();
-
-    /// @param about the kind of problem; pages show the message `admin.trouble.<about>` as its heading
-    /// @param what a sentence that describes the problem, including the name and line of any affected file
-    /// @param next what the administrator should do
-    record Alert(String about, String what, String next) {}
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SourcePosition;

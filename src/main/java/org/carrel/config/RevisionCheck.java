@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.carrel.base.AlertSource;
+import org.carrel.base.Alert;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.cluster.trust.Role;
@@ -32,8 +32,7 @@ final class RevisionCheck {
         SourcePosition where = SourcePosition.of(own.name());
         try {
             checks.dropPrivileges();
-            for (AlertSource.Alert alert :
-                    NodeRevisions.alerts(new RevisionFiles(ownSettings).read(), new SettingsDigests(own)))
+            for (Alert alert : NodeRevisions.alerts(new RevisionFiles(ownSettings).read(), new SettingsDigests(own)))
                 findings.warning(where, alert.what() + "; " + alert.next());
             Configuration effective = new RevisionStartup(own, ownSettings).current();
             return effective.revision().flatMap(revision -> check(effective, revision, engineSummary));

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.carrel.base.AlertSource;
+import org.carrel.base.Alert;
 import org.carrel.support.PemFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -168,7 +168,7 @@ class NodeRevisionsTest {
         Revision latest = apply("hosts: [bad.example]\ndrain: 1s");
         start(own(""), "bad.example");
         assertThat(node.activeAlerts())
-                .extracting(AlertSource.Alert::what)
+                .extracting(Alert::what)
                 .containsExactly("this node uses revision 1, because it could not start with revision 3: no luck");
         assertThat(node.activate(latest).hasErrors()).isTrue();
         start(own(""), "");

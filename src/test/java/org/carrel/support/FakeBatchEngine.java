@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.Alert;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.config.EngineSchema;
 import org.carrel.config.Settings;

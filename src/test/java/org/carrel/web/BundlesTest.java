@@ -56,7 +56,7 @@ class BundlesTest {
     void the_language_list_matches_the_message_files() {
         Set<String> files = WebFiles.withSuffix(".json").stream()
                 .map(name -> name.replaceAll("^messages/|\\.json$", ""))
-                .filter(name -> !name.equals("languages"))
+                .filter(name -> !name.equals("languages") && !name.endsWith(".alerts"))
                 .collect(Collectors.toSet());
         assertThat(read("languages").keySet().stream().flatMap(it -> parts().map(it::concat)))
                 .containsExactlyInAnyOrderElementsOf(files);

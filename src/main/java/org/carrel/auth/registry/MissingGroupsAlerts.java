@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;

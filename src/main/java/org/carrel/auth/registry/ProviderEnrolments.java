@@ -12,6 +12,7 @@ import org.carrel.auth.Account;
 import org.carrel.auth.Enrolments;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.registry.RemoteUserNames.Availability;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.GroupMapping;

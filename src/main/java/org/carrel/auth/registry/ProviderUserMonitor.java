@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.carrel.auth.SubjectLookup;
 import org.carrel.auth.SubjectLookup.Status;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Threads;
 import org.carrel.domain.user.ProviderId;

@@ -22,6 +22,7 @@ import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.file.UsersFileContent;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.gateway.tls.ListenerCertificate;

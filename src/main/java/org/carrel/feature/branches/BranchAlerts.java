@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
@@ -16,7 +17,7 @@ record BranchAlerts(AppCatalog catalog, BranchStore store, ClusterReport.Query r
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     @Override
-    public List<AlertSource.Alert> activeAlerts() {
+    public List<Alert> activeAlerts() {
         List<App> apps = LocalBranches.appsIn(catalog);
         if (apps.isEmpty() || !isGateway.getAsBoolean()) return List.of();
         try {
@@ -31,19 +32,19 @@ record BranchAlerts(AppCatalog catalog, BranchStore store, ClusterReport.Query r
         }
     }
 
-    private List<AlertSource.Alert> alerts(App app, ClusterReport cluster) {
-        List<AlertSource.Alert> alerts = new ArrayList<>();
+    private List<Alert> alerts(App app, ClusterReport cluster) {
+        List<Alert> alerts = new ArrayList<>();
         String retry = ", and then run `carrel branches --update " + app.id() + "`";
         store.get(app)
                 .lookupError()
-                .ifPresent(error -> alerts.add(new AlertSource.Alert(
+                .ifPresent(error -> alerts.add(new Alert(
                         "source",
                         "could not look up the branch "
                                 + LocalBranches.branchOf(app).name() + " of " + app.id() + ": " + error,
                         "check the repository and the app's `source` and `branch` settings" + retry)));
         cluster.checkouts(BranchCommits.key(app))
                 .forEach((node, status) -> status.failures()
-                        .forEach((commit, reason) -> alerts.add(new AlertSource.Alert(
+                        .forEach((commit, reason) -> alerts.add(new Alert(
                                 "source",
                                 node + " cannot use commit " + LocalBranches.abbreviate(commit) + " of " + app.id()
                                         + ": " + reason,

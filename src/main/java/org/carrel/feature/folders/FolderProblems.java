@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

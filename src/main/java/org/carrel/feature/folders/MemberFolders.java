@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;

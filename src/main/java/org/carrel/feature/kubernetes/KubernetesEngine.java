@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.carrel.base.Alert;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;

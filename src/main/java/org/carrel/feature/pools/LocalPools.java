@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.identity.RightsByName;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.http.Routes;
 import org.carrel.base.simulation.SimulationFinding;
@@ -111,7 +112,7 @@ public final class PoolsFeature implements Feature, SimulationProvider {
                     Pools.class, node.closer.add(new LocalPools(managed, directory, key, overrides, runs, node.time)));
         }
         ClusterPools.announce(managed, agent);
-        List<AlertSource.Alert> alerts = LocalPools.alerts(node.settings.of(PoolSettings.SECTION), managed);
+        List<Alert> alerts = LocalPools.alerts(node.settings.of(PoolSettings.SECTION), managed);
         node.extensions.provide(AlertSource.class, () -> alerts);
     }
 

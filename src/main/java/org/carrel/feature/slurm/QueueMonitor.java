@@ -17,6 +17,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.RandomBytes;
 import org.carrel.domain.session.SessionId;

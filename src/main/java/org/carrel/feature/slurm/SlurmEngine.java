@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.Alert;
 import org.carrel.base.Digests;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.Threads;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.base.KeyedPermits;
 import org.carrel.base.file.FileTimeoutException;
 import org.carrel.base.file.FileTimeouts;

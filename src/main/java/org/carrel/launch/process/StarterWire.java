@@ -17,7 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
+import org.carrel.base.Message;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.ResourceLimits;
@@ -369,11 +370,7 @@ final class StarterWire {
                     writeList(
                             writeEnum(out, ResponseType.STORAGE_PROBLEM),
                             problem.stream().toList(),
-                            (to, alert) -> {
-                                write(to, alert.about());
-                                write(to, alert.what());
-                                write(to, alert.next());
-                            });
+                            StarterWire::writeAlert);
                 case Response.HungFiles(var all) ->
                     writeList(writeEnum(out, ResponseType.HUNG_FILES), all, StarterWire::write);
                 case Response.Packed(var unreadable) ->
@@ -413,8 +410,8 @@ final class StarterWire {
                 new Response.DirectoriesCreated(new ContainerHost.RunAs(
                         in.getInt(), in.getInt(), list(in, ByteBuffer::getInt), readBoolean(in), text(in), text(in)));
             case STORAGE_PROBLEM ->
-                new Response.StorageProblem(list(in, from -> new Alert(text(from), text(from), text(from))).stream()
-                        .findFirst());
+                new Response.StorageProblem(
+                        list(in, StarterWire::alert).stream().findFirst());
             case HUNG_FILES -> new Response.HungFiles(list(in, StarterWire::text));
             case PACKED -> new Response.Packed(list(in, StarterWire::text));
             case FOUND_COPIES -> new Response.FoundCopies(list(in, StarterWire::copy));
@@ -461,6 +458,15 @@ final class StarterWire {
         out.writeBoolean(job.keepsFiles());
         write(out, job.account().map(AccountId::value).orElse(""));
         writeList(out, job.folders(), StarterWire::writeFolder);
+    }
+
+    private static void writeAlert(DataOutputStream out, Alert alert) throws IOException {
+        write(out, alert.key());
+        write(out, alert.message().values());
+        write(out, alert.what());
+        write(out, alert.next());
+        write(writeEnum(out, alert.severity()), alert.subject());
+        out.writeBoolean(alert.isClusterWide());
     }
 
     private static void writeFolder(DataOutputStream out, GroupFolder folder) throws IOException {
@@ -599,6 +605,11 @@ final class StarterWire {
                 readBoolean(in),
                 optionalText(in).map(AccountId::new),
                 list(in, StarterWire::groupFolder));
+    }
+
+    private static Alert alert(ByteBuffer in) throws IOException {
+        Message message = new Message(text(in), map(in), text(in));
+        return new Alert(message, text(in), readEnum(in, Alert.Severity.values()), text(in), readBoolean(in));
     }
 
     private static GroupFolder groupFolder(ByteBuffer in) throws IOException {

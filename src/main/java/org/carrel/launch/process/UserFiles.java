@@ -3,7 +3,7 @@ package org.carrel.launch.process;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.storage.FileWorkers;
 import org.carrel.launch.storage.FormerCopies;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;

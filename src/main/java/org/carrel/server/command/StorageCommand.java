@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.launch.UserHomes;

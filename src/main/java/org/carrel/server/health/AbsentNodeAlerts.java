@@ -1,6 +1,7 @@
 package org.carrel.server.health;
 
 import java.util.List;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.cluster.view.Views;
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.file.UsersFileContent.Fault;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.config.LiveAppCatalog;

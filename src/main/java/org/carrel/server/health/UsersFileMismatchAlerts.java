@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.FileUsers;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.machine.NodeName;
 

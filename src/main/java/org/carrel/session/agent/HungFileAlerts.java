@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.launch.UserHomes;

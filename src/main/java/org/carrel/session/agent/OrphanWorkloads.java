@@ -3,6 +3,7 @@ package org.carrel.session.agent;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;

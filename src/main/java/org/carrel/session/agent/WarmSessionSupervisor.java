@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Cadence;
 import org.carrel.base.Threads;

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.carrel.base.Alert;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.domain.machine.ClockReading;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.carrel.base.AlertSource;
+import org.carrel.base.Alert;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
@@ -29,7 +29,7 @@ class ClusterProblemsTest {
         starts.recordFailures(List.of(ended(1, timeout), ended(3, timeout)));
         starts.recordFailures(List.of());
         assertThat(starts.activeAlerts())
-                .extracting(AlertSource.Alert::what)
+                .extracting(Alert::what)
                 .containsExactly("the app hello failed to start 2 times in the last 30 minutes, most recently on n2");
         now = now.plus(FailedStartAlerts.WINDOW).plusSeconds(1);
         assertThat(starts.activeAlerts()).isEmpty();

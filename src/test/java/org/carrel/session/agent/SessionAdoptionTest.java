@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.config.catalog.AppCatalog.Entry;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;

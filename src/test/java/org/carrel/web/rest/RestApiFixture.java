@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.carrel.auth.Account;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.identity.Identities;
-import org.carrel.base.AlertSource;
+import org.carrel.base.Alert;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.audit.AuditQuery;
@@ -144,7 +144,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
 
     private final Map<String, TokenInfo> tokens = new LinkedHashMap<>();
     private final Map<String, Principal> bearers = new LinkedHashMap<>();
-    volatile List<AlertSource.Alert> alerts = List.of();
+    volatile List<Alert> alerts = List.of();
     volatile Metadata metadata = Metadata.NONE;
     /// Each user's session time in the current week.
     public final Map<String, Duration> usedThisWeek = new ConcurrentHashMap<>();

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.Threads;
 import org.carrel.feature.backup.age.AgeRecipient;
 import org.slf4j.Logger;
@@ -18,6 +20,12 @@ import org.slf4j.LoggerFactory;
 
 /// Makes a backup whenever one is due, and then deletes the expired ones. All state is in the `BackupDirectory`.
 public final class BackupScheduler implements AlertSource, AutoCloseable {
+    private static final AlertType FAILED = AlertType.error(
+            "backup.failed",
+            "could not write a backup to {directory}: {cause}",
+            "fix the cause, and check that the directory is owned by the user that Carrel runs as. Carrel"
+                    + " tries again in one hour; to create a backup now, run: carrel backup FILE");
+
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
     /// The delay between startup and the first check for a due backup. It gives this node time to join its cluster.
     private static final Duration INITIAL_DELAY = Duration.ofMinutes(5);
@@ -70,11 +78,7 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
             return true;
         } catch (IOException | RuntimeException failed) {
             log.error("backup failed target_directory={} cause=\"{}\"", plan.to(), failed.toString());
-            alert = Optional.of(new Alert(
-                    "backup",
-                    "could not write a backup to " + plan.to() + ": " + cause(failed),
-                    "fix the cause, and check that the directory is owned by the user that Carrel runs as."
-                            + " Carrel tries again in one hour; to create a backup now, run: carrel backup FILE"));
+            alert = Optional.of(FAILED.with("directory", plan.to(), "cause", cause(failed)));
             return false;
         }
     }

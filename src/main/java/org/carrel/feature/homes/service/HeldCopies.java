@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.base.AlertSource;
+import org.carrel.base.Alert;
 import org.carrel.base.PeriodicTask;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.OtherNode;
@@ -149,7 +149,7 @@ final class HeldCopies {
         }
     }
 
-    List<AlertSource.Alert> alerts() {
+    List<Alert> alerts() {
         return failures.alerts();
     }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
-import org.carrel.base.AlertSource.Alert;
 import org.carrel.domain.user.Owner;
 
 /// Problems with users' homes, at most one for each user. Users with the same problem are reported together.

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.PeriodicTask;
 import org.carrel.cluster.view.OtherNode;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.StoredCopy;

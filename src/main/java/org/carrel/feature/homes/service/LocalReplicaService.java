@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.PeriodicTask;
 import org.carrel.base.Threads;
@@ -325,7 +326,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
 
     /// Returns notices about the users who got files back from a former home directory, because those files
     /// differed from their current files.
-    List<AlertSource.Alert> returnedFiles() {
+    List<Alert> returnedFiles() {
         HomeProblems notices = new HomeProblems();
         for (Returned folder : returned())
             if (folder.at().plus(NOTICE_TIME).isAfter(time.instant()))

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.BulkInputStream;
 import org.carrel.base.BytePipe;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;

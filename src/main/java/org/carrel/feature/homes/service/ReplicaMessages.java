@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.home.HomeLabel;
@@ -83,7 +84,7 @@ public final class ReplicaMessages {
                             ? List.of()
                             : problems.stream()
                                     .limit(AlertSource.MAX_ALERTS)
-                                    .map(one -> new AlertSource.Alert("files", one.what(), one.next()))
+                                    .map(one -> new Alert("files", one.what(), one.next()))
                                     .toList());
         }
     }

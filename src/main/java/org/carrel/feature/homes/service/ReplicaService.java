@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.base.AlertSource;
+import org.carrel.base.Alert;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
@@ -34,7 +34,7 @@ public interface ReplicaService {
             List<Replica> restored,
             List<Returned> returned,
             Optional<String> full,
-            List<AlertSource.Alert> problems) {
+            List<Alert> problems) {
         public Inventory {
             replicas = List.copyOf(replicas);
             restored = List.copyOf(restored);

@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import org.carrel.base.AlertSource.Alert;
+import org.carrel.base.Alert;
 import org.carrel.cluster.Nodes;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;

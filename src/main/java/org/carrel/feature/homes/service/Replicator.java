@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.PeriodicTask;
 import org.carrel.cluster.Nodes;

@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Threads;
 import org.carrel.base.archive.ArchiveStore;

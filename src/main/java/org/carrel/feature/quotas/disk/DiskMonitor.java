@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Cadence;
 import org.carrel.base.Threads;

@@ -9,6 +9,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.auth.registry.UserRegistry;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Threads;
 import org.carrel.cluster.store.NodeGroup;

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.carrel.base.AlertSource;
+import org.carrel.base.Alert;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.view.OtherNode;
@@ -230,7 +230,7 @@ final class HomeClusterFixture implements AutoCloseable {
 
         List<String> problems() {
             return Stream.concat(replicator.activeAlerts().stream(), caretaker.activeAlerts().stream())
-                    .map(AlertSource.Alert::what)
+                    .map(Alert::what)
                     .toList();
         }
 

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.user.UserId;
@@ -343,12 +344,12 @@ class ReplicationTest {
         lab.replicate(n1);
         assertThat(atN2.activeAlerts())
                 .singleElement()
-                .extracting(AlertSource.Alert::what)
+                .extracting(Alert::what)
                 .asString()
                 .contains("ada", "n3: less than 20%");
         lab.cutOff(n1);
         assertThat(atN2.activeAlerts())
-                .extracting(AlertSource.Alert::what)
+                .extracting(Alert::what)
                 .containsExactly(
                         "the files of ada are on n1, which is not responding, and no other node has a replica");
     }
