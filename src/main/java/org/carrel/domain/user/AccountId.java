@@ -26,6 +26,11 @@ public record AccountId(String value) implements Comparable<AccountId> {
         return new UserId(value.substring(0, value.indexOf('~')));
     }
 
+    /// Returns the owner if this ID labels the storage of an app, a course or a folder. Such an ID has no user name.
+    public Optional<Owner> storageOwner() {
+        return Owner.parseReserved(value.substring(0, value.indexOf('~'))).filter(Owner::hasPersistentHome);
+    }
+
     /// Returns the generation of an ID that [#derived] created, such as 0 for `ada~0`. Returns empty for any other
     /// ID.
     public Optional<Integer> derivedGeneration() {

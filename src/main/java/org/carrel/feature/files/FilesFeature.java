@@ -63,7 +63,8 @@ public final class FilesFeature implements Feature {
                 node.extensions.require(ReplicaLocator.class),
                 cluster.views,
                 cluster.nodes,
-                reachesAllHomes ? Optional.of(node.settings.node().name()) : Optional.empty());
+                reachesAllHomes ? Optional.of(node.settings.node().name()) : Optional.empty(),
+                NodeFiles.Purpose.TRANSFER);
     }
 
     /// A home ties its user's sessions to one node, so it belongs on a node that can run many of the apps that keep

@@ -57,7 +57,7 @@ final class LocalUserFiles implements UserFiles {
     private final FileTimeouts timeouts = new FileTimeouts();
 
     /// Callers have lower limits. These limits also count abandoned workers that hang in the kernel.
-    private final KeyedPermits<Owner> workers = new KeyedPermits<>(8, 64);
+    private final KeyedPermits<Owner> workers = new KeyedPermits<>(32, 96);
 
     private boolean isOpen;
     private Optional<String> openIdentity = Optional.empty();

@@ -298,7 +298,7 @@ final class StarterWire {
                 new Request.ReceiveReplica(Owner.parse(text(in)), HomeLabel.parse(text(in)), in.getLong());
             case RUN_WORKER ->
                 new Request.RunWorker(new FileWorkers.Job(
-                        new UserId(text(in)),
+                        Owner.parse(text(in)),
                         new AccountId(text(in)),
                         readEnum(in, FileWorkers.Access.values()),
                         Instant.ofEpochMilli(in.getLong())));

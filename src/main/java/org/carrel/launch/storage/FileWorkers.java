@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import org.carrel.domain.user.AccountId;
-import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Owner;
 
 /// Runs the program `files.pl`, which performs one file operation with a user's own uid.
 public interface FileWorkers {
@@ -33,7 +33,7 @@ public interface FileWorkers {
     }
 
     /// @param version the time of the snapshot, which matters only for `SNAPSHOT`
-    record Job(UserId user, AccountId account, Access access, Instant version) {}
+    record Job(Owner user, AccountId account, Access access, Instant version) {}
 
     /// Connects a worker to the streams until it exits. The end of `from` cancels the worker. The user can tamper
     /// with the worker, so its output is untrusted.

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.carrel.domain.user.AccountId;
 
 /// The files in users' home directories, on whichever node they are stored. The caller decides who may access them,
-/// and writes the audit log.
+/// and writes the audit log. The storage of an app or a course is a home too; see `Accounts.ofHome`.
 ///
 /// Every operation runs with the account's own rights, also if the account is disabled. No symbolic link is followed,
 /// even within the home. A home that does not exist yet reads as empty, and the first change creates it. Failures that
@@ -37,6 +37,12 @@ public interface AccountFiles {
     @FunctionalInterface
     interface Content {
         void writeTo(OutputStream out) throws IOException, InterruptedException;
+    }
+
+    /// Returns the same files for work that must happen on time. Its operations have their own permits, so they do not
+    /// wait for users' transfers. Call this method for each piece of work, and do not keep the result.
+    default AccountFiles forDeadline() {
+        return this;
     }
 
     /// Lists folders first and then the other entries, each sorted by name.

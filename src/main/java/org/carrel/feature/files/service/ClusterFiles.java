@@ -44,6 +44,19 @@ public final class ClusterFiles implements AccountFiles {
         router = Optional.of(started);
     }
 
+    @Override
+    public AccountFiles forDeadline() {
+        ClusterFiles files = new ClusterFiles(limits);
+        router.ifPresent(it -> files.start(it.withPurpose(NodeFiles.Purpose.DEADLINE)));
+        return files;
+    }
+
+    private FileRouter listingRouter() throws FileFailure {
+        return router().purpose() == NodeFiles.Purpose.DEADLINE
+                ? router()
+                : router().withPurpose(NodeFiles.Purpose.LISTING);
+    }
+
     private FileRouter router() throws FileFailure {
         return router.orElseThrow(() -> new FileFailure(Reason.UNAVAILABLE));
     }
@@ -55,7 +68,7 @@ public final class ClusterFiles implements AccountFiles {
                 limit >= 1 && limit <= MAX_PAGE_ENTRIES, "the page size must be between 1 and " + MAX_PAGE_ENTRIES);
         HomePath afterName = new HomePath(after.isEmpty() ? "" : after.substring(1));
         List<FileEntry> entries = new ArrayList<>();
-        try (WorkerConnection worker = router().open(account, source)) {
+        try (WorkerConnection worker = listingRouter().open(account, source)) {
             collect(worker, entries, "list", folder, limit + 1, !after.startsWith(AFTER_FILE), afterName);
         } catch (FileFailure failure) {
             ignoreMissingHome(failure, folder, source);
@@ -91,7 +104,7 @@ public final class ClusterFiles implements AccountFiles {
     @Override
     public FileEntry describe(AccountId account, HomePath path, FileSource source)
             throws IOException, InterruptedException {
-        try (WorkerConnection worker = router().open(account, source)) {
+        try (WorkerConnection worker = listingRouter().open(account, source)) {
             return withPath(worker.request("describe", path).entry(), path);
         } catch (FileFailure failure) {
             ignoreMissingHome(failure, path, source);
@@ -228,7 +241,7 @@ public final class ClusterFiles implements AccountFiles {
         Nodes.Responses<List<FileEntry>> responses = router().nodes()
                 .all(router().views().current(), VERSIONS_TIMEOUT, node -> {
                     List<FileEntry> found = new ArrayList<>();
-                    try (WorkerConnection worker = FileRouter.openVersions(account, node.api(NodeFiles.class))) {
+                    try (WorkerConnection worker = router().openVersions(account, node.api(NodeFiles.class))) {
                         collect(worker, found, "versions", path);
                     }
                     return found;

@@ -17,7 +17,7 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
-import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileFailure.Reason;
 import org.carrel.feature.files.api.FileSource;
@@ -29,29 +29,40 @@ import org.slf4j.LoggerFactory;
 
 /// Starts an operation on the node that has the requested copy of a home.
 /// @param sharedHomesNode this node, if it can reach every home through a shared file system
+/// @param purpose the purpose of the operations that this router starts
 public record FileRouter(
         Accounts accounts,
         HomeLocator homes,
         ReplicaLocator replicas,
         Views views,
         Nodes nodes,
-        Optional<NodeName> sharedHomesNode) {
+        Optional<NodeName> sharedHomesNode,
+        NodeFiles.Purpose purpose) {
     private static final Logger log = LoggerFactory.getLogger(FileRouter.class);
     private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(3);
 
-    /// Returns the account's user. A removed account has none, because it must not lead to the home of the user who
+    FileRouter withPurpose(NodeFiles.Purpose other) {
+        return new FileRouter(accounts, homes, replicas, views, nodes, sharedHomesNode, other);
+    }
+
+    /// Returns the home's owner. A removed account has none, because it must not lead to the home of the user who
     /// received its data.
-    static Optional<UserId> userOf(Accounts accounts, AccountId account) {
+    static Optional<Owner> ownerOf(Accounts accounts, AccountId account) {
+        if (account.storageOwner().isPresent()) return account.storageOwner();
         if (accounts.isRemoved(account)) return Optional.empty();
         return accounts.nameOf(account)
                 .or(() -> Optional.of(account.originalName())
-                        .filter(name -> accounts.idOf(name).equals(account)));
+                        .filter(name -> accounts.idOf(name).equals(account)))
+                .map(Owner.class::cast);
     }
 
     WorkerConnection open(AccountId account, FileSource source) throws IOException, InterruptedException {
         return switch (source) {
             case FileSource.Snapshot(var node, var at) ->
-                start(node, new NodeFiles.Start(account.value(), Access.SNAPSHOT, at.toEpochMilli(), false))
+                start(
+                                node,
+                                new NodeFiles.Start(
+                                        account.value(), Access.SNAPSHOT, at.toEpochMilli(), false, purpose.name()))
                         .orElseThrow(() -> unreachable(node));
             case FileSource.Current(var allowsReplica) ->
                 allowsReplica ? openHomeOrReplica(account) : open(account, Access.READ);
@@ -65,11 +76,11 @@ public record FileRouter(
 
     WorkerConnection openArchive(AccountId account) throws IOException, InterruptedException {
         NodeName node = homeNode(account);
-        return start(node, new NodeFiles.Start(account.value(), Access.READ, 0, true))
+        return start(node, new NodeFiles.Start(account.value(), Access.READ, 0, true, purpose.name()))
                 .orElseThrow(() -> unreachable(node));
     }
 
-    static WorkerConnection openVersions(AccountId account, NodeFiles node) throws IOException, InterruptedException {
+    WorkerConnection openVersions(AccountId account, NodeFiles node) throws IOException, InterruptedException {
         return connect(node, request(account, Access.VERSIONS));
     }
 
@@ -81,12 +92,12 @@ public record FileRouter(
         return start(
                         replica.node(),
                         new NodeFiles.Start(
-                                account.value(), Access.REPLICA, replica.at().toEpochMilli(), false))
+                                account.value(), Access.REPLICA, replica.at().toEpochMilli(), false, purpose.name()))
                 .orElseThrow(() -> unreachable(node));
     }
 
-    private static NodeFiles.Start request(AccountId account, Access access) {
-        return new NodeFiles.Start(account.value(), access, 0, false);
+    private NodeFiles.Start request(AccountId account, Access access) {
+        return new NodeFiles.Start(account.value(), access, 0, false, purpose.name());
     }
 
     /// @return empty if the node does not respond
@@ -125,8 +136,8 @@ public record FileRouter(
                 "the files are on " + node + ", which is not responding or runs an earlier version of Carrel");
     }
 
-    private UserId user(AccountId account) throws FileFailure {
-        return userOf(accounts, account)
+    private Owner user(AccountId account) throws FileFailure {
+        return ownerOf(accounts, account)
                 .orElseThrow(() -> new FileFailure(Reason.DENIED, "the account does not exist"));
     }
 

@@ -16,7 +16,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.base.KeyedPermits;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
-import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.FileFailure.Reason;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
@@ -27,10 +27,6 @@ import org.carrel.launch.storage.HomeFiles;
 /// Runs and limits the file operations on this node.
 public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
     public static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
-    static final int MAX_PER_USER = 4;
-    private static final int MAX_PER_NODE = 40;
-    private static final int MAX_MEASUREMENTS_PER_USER = 2;
-    private static final int MAX_MEASUREMENTS = 8;
 
     /// @param rank see `NodeFiles.Offer`
     /// @param queueTimeout how long an operation waits if too many are running
@@ -45,10 +41,7 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
 
     private final Parts parts;
     private final Map<String, RunningOperation> running = new ConcurrentHashMap<>();
-    private final KeyedPermits<UserId> operations = new KeyedPermits<>(MAX_PER_USER, MAX_PER_NODE);
-
-    /// Measurements have their own permits, so that slow downloads cannot suspend a quota.
-    private final KeyedPermits<UserId> measurements = new KeyedPermits<>(MAX_MEASUREMENTS_PER_USER, MAX_MEASUREMENTS);
+    private final OperationPermits limits = new OperationPermits();
 
     public LocalNodeFiles(Parts parts) {
         this.parts = parts;
@@ -56,7 +49,7 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
 
     @Override
     public NodeFiles.Offer offer(AccountId account) {
-        Optional<NodeName> home = FileRouter.userOf(parts.accounts(), account)
+        Optional<NodeName> home = FileRouter.ownerOf(parts.accounts(), account)
                 .flatMap(parts.locator().locations()::of);
         return new NodeFiles.Offer(
                 home.map(NodeName::value).orElse(null), parts.rank().getAsInt());
@@ -64,13 +57,16 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
 
     @Override
     public NodeFiles.Started start(NodeFiles.Start request) throws InterruptedException {
-        UserId user = FileRouter.userOf(parts.accounts(), new AccountId(request.account()))
+        Owner user = FileRouter.ownerOf(parts.accounts(), new AccountId(request.account()))
                 .orElse(null);
         if (user == null)
             return new NodeFiles.Started(null, "the node does not know this account yet; try again in a moment");
         FileWorkers.Job job = new FileWorkers.Job(
-                user, parts.accounts().idOf(user), request.access(), Instant.ofEpochMilli(request.versionMillis()));
-        KeyedPermits<UserId> permits = job.access() == Access.MEASURE ? measurements : operations;
+                user,
+                parts.accounts().ofHome(user).orElseThrow(),
+                request.access(),
+                Instant.ofEpochMilli(request.versionMillis()));
+        KeyedPermits<Owner> permits = limits.of(request);
         if (!permits.tryAcquire(user, parts.queueTimeout()))
             return new NodeFiles.Started(null, "too many file operations are running; try again in a moment");
         String id = UUID.randomUUID().toString();

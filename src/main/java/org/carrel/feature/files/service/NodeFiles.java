@@ -16,7 +16,24 @@ public interface NodeFiles {
 
     /// @param versionMillis the time of the snapshot, for `Access.SNAPSHOT`
     /// @param isArchive whether to send the home as a tar archive instead of running a worker
-    record Start(String account, Access access, long versionMillis, boolean isArchive) {}
+    /// @param purpose the name of a [Purpose]. Carrel 0.10.0 does not send it
+    record Start(
+            String account,
+            Access access,
+            long versionMillis,
+            boolean isArchive,
+            @Nullable String purpose) {
+        boolean isFor(Purpose wanted) {
+            return wanted.name().equals(purpose);
+        }
+    }
+
+    /// Operations with different purposes do not wait for each other.
+    enum Purpose {
+        TRANSFER,
+        LISTING,
+        DEADLINE
+    }
 
     /// Either the ID of the new operation, or the reason why it cannot start now.
     record Started(@Nullable String id, @Nullable String refusal) {}

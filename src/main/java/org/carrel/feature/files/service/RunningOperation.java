@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.BytePipe;
 import org.carrel.base.Threads;
-import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Owner;
 import org.carrel.launch.storage.FileWorkers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ final class RunningOperation {
     private volatile NodeFiles.Output end = failure("the file operation was interrupted; try again");
 
     /// @param release runs when the task has ended, and the caller has either finished or disappeared
-    void start(UserId user, Task task, Runnable release) {
+    void start(Owner user, Task task, Runnable release) {
         // Without root, the task reads from a process, which would block the carrier of a virtual thread.
         Thread runner = Threads.startDaemon("files-task", () -> run(user, task));
         Threads.start("files-expiry", () -> {
@@ -47,7 +47,7 @@ final class RunningOperation {
         });
     }
 
-    private void run(UserId user, Task task) throws InterruptedException {
+    private void run(Owner user, Task task) throws InterruptedException {
         try {
             end = new NodeFiles.Output(new byte[0], true, null, task.run(input.input(), output.output()));
         } catch (IOException failed) {

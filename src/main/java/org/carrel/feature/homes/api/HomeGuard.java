@@ -2,7 +2,7 @@ package org.carrel.feature.homes.api;
 
 import java.io.Closeable;
 import java.io.IOException;
-import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Owner;
 
 /// Coordinates access to a home outside a session with the moves, checks and replication of that home.
 public interface HomeGuard {
@@ -13,5 +13,5 @@ public interface HomeGuard {
     /// @param isChange if true, this node becomes the home node of a user who has none. The home cannot move until
     ///     the result is closed, and is replicated afterward
     /// @throws IOException if the home is on another node, or is being moved, checked or recovered
-    Closeable use(UserId user, boolean isChange) throws IOException, InterruptedException;
+    Closeable use(Owner user, boolean isChange) throws IOException, InterruptedException;
 }

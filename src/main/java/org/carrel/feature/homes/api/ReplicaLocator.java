@@ -3,7 +3,7 @@ package org.carrel.feature.homes.api;
 import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Owner;
 
 /// Finds the replicas of home directories.
 @FunctionalInterface
@@ -11,5 +11,5 @@ public interface ReplicaLocator {
     record Location(NodeName node, Instant at) {}
 
     /// Returns the user's newest replica on a node that responds.
-    Optional<Location> newest(UserId user) throws InterruptedException;
+    Optional<Location> newest(Owner user) throws InterruptedException;
 }

@@ -13,7 +13,6 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.ReplicaLocator;
 import org.carrel.feature.homes.service.HomeService.Answer;
 
@@ -30,7 +29,7 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas, Rep
     }
 
     @Override
-    public Optional<ReplicaLocator.Location> newest(UserId user) throws InterruptedException {
+    public Optional<ReplicaLocator.Location> newest(Owner user) throws InterruptedException {
         return all().kept().getOrDefault(user, List.of()).stream()
                 .findFirst()
                 .map(it -> new ReplicaLocator.Location(it.node(), it.replica().at()));

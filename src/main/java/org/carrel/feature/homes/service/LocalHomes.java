@@ -22,7 +22,6 @@ import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.launch.storage.StoredCopies;
 import org.carrel.session.Homes;
@@ -110,7 +109,7 @@ public final class LocalHomes implements Homes, HomeGuard {
     }
 
     @Override
-    public Closeable use(UserId user, boolean isChange) throws IOException, InterruptedException {
+    public Closeable use(Owner user, boolean isChange) throws IOException, InterruptedException {
         if (!gate.awaitChecked(user)) throw new IOException("the home directory of " + user + " is being checked");
         startLock.readLock().lockInterruptibly();
         try {

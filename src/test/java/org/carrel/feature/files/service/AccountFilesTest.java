@@ -23,6 +23,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileFailure;
@@ -194,13 +195,29 @@ class AccountFilesTest {
     }
 
     @Test
-    void one_users_operations_block_neither_others_nor_measurements() throws Exception {
+    void a_storage_has_files_like_a_user() throws Exception {
+        AccountId storage =
+                fixture.users.ofHome(Owner.Role.STORAGE.of("course.1")).orElseThrow();
+        files.write(storage, path("a"), false, out -> out.write('x'));
+        assertThat(files.read(storage, path("a"), HOME)).hasContent("x");
+    }
+
+    @Test
+    void one_users_transfers_block_only_that_users_transfers() throws Exception {
         shell("truncate -s 10G sparse");
         List<InputStream> downloads = new ArrayList<>();
-        for (int i = 0; i < LocalNodeFiles.MAX_PER_USER; i++) downloads.add(files.read(ada, path("sparse"), HOME));
+        for (int i = 0; i < OperationPermits.MAX_TRANSFERS_PER_HOME; i++)
+            downloads.add(files.read(ada, path("sparse"), HOME));
         assertFails(Reason.UNAVAILABLE, () -> write("a", "a"));
         files.createFolder(fixture.account("bob"), path("a"));
         assertThat(files.measure(ada, ROOT).isComplete()).isTrue();
+        assertThat(files.list(ada, ROOT, HOME, "", 10).entries()).hasSize(1);
+        files.forDeadline()
+                .write(
+                        ada,
+                        path("archive"),
+                        false,
+                        _ -> files.forDeadline().readTree(ada, ROOT, HOME).close());
         for (InputStream download : downloads) download.close();
         write("a", "a");
     }

@@ -84,7 +84,8 @@ public final class FilesFixture implements AutoCloseable {
                     if (!name.equals(NODE)) throw new IOException(name + " is not responding");
                     return node;
                 },
-                Optional.empty()));
+                Optional.empty(),
+                NodeFiles.Purpose.TRANSFER));
     }
 
     public AccountFiles files() {
