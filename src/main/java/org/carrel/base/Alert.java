@@ -1,7 +1,7 @@
 package org.carrel.base;
 
 import java.util.Locale;
-import java.util.Map;
+import org.carrel.domain.machine.NodeName;
 
 /// A problem that needs an administrator's attention. Create alerts with an [AlertType].
 /// @param message describes the problem
@@ -15,14 +15,19 @@ public record Alert(Message message, String next, Severity severity, String subj
         /// Users cannot work, or data or access rights are at risk.
         ERROR;
 
+        /// A word that only a later version knows counts as an error.
+        public static Severity of(String word) {
+            return WARNING.word().equals(word) ? WARNING : ERROR;
+        }
+
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /// Creates an alert that has no [AlertType] yet.
-    public Alert(String about, String what, String next) {
-        this(new Message(about + ".other", Map.of(), what), next, Severity.WARNING, "", false);
+    /// Returns this alert in a form that means the same problem on every node.
+    public Alert reportedBy(NodeName node) {
+        return isClusterWide ? this : new Alert(message, next, severity, subject + "@" + node, true);
     }
 
     public String key() {

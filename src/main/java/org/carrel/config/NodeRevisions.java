@@ -7,15 +7,29 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.cluster.trust.Role;
 
 /// Checks revisions on this node, and switches the running server to them.
 public final class NodeRevisions implements AlertSource {
+    private static final AlertType RESTART_NEEDED = AlertType.warning(
+            "shared-settings.restart-needed",
+            "these applied settings need a restart of this node: {keys}",
+            "run `sudo systemctl reload carrel` on this node");
+    private static final AlertType FALLBACK = AlertType.error(
+            "shared-settings.fallback",
+            "this node uses {settings}, because it {cause}",
+            "fix the cause and run `sudo systemctl reload carrel`, or run `sudo carrel apply --rollback`");
+    private static final AlertType UNAPPLIED = AlertType.warning(
+            "shared-settings.unapplied",
+            "changes to this node's files have no effect yet, because it uses {revision}: {keys}",
+            "if this machine holds the cluster's settings, run `sudo carrel apply`;"
+                    + " otherwise, undo the changes and make them on that machine");
+
     /// The subdirectory of the state directory that holds the settings of revisions.
     public static final String DIRECTORY = "settings";
-    public static final String TOPIC = "shared-settings";
 
     private final Configuration started;
     private final boolean isGateway;
@@ -147,11 +161,7 @@ public final class NodeRevisions implements AlertSource {
     public List<Alert> activeAlerts() {
         List<Alert> alerts = new ArrayList<>(alerts(state, digests));
         List<String> keys = restartKeys();
-        if (!keys.isEmpty())
-            alerts.add(new Alert(
-                    TOPIC,
-                    "these applied settings need a restart of this node: " + SettingsDigests.list(keys),
-                    "run `sudo systemctl reload carrel` on this node"));
+        if (!keys.isEmpty()) alerts.add(RESTART_NEEDED.with("keys", SettingsDigests.list(keys)));
         return alerts;
     }
 
@@ -160,20 +170,15 @@ public final class NodeRevisions implements AlertSource {
         List<Alert> alerts = new ArrayList<>();
         Optional<Revision> active = state.find(state.activeId());
         if (!state.failure().isEmpty())
-            alerts.add(new Alert(
-                    TOPIC,
-                    "this node uses " + active.map(Revision::toString).orElse("its own settings file") + ", because it "
-                            + state.failure(),
-                    "fix the cause and run `sudo systemctl reload carrel`, or run `sudo carrel apply --rollback`"));
+            alerts.add(FALLBACK.with(
+                    "settings",
+                    active.map(Revision::toString).orElse("its own settings file"),
+                    "cause",
+                    state.failure()));
         List<String> edited = active.map(revision -> digests.unapplied(state.ownDigests(), revision))
                 .orElse(List.of());
         if (!edited.isEmpty())
-            alerts.add(
-                    new Alert(
-                            TOPIC,
-                            "changes to this node's files have no effect yet, because it uses " + active.orElseThrow()
-                                    + ": " + SettingsDigests.list(edited),
-                            "if this machine holds the cluster's settings, run `sudo carrel apply`; otherwise, undo the changes and make them on that machine"));
+            alerts.add(UNAPPLIED.with("revision", active.orElseThrow(), "keys", SettingsDigests.list(edited)));
         return alerts;
     }
 

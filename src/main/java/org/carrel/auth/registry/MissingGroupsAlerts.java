@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.domain.user.Claims;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.UserId;
@@ -15,6 +16,15 @@ import org.carrel.domain.user.UserId;
 /// Raises an alert when an identity provider withholds a user's groups at sign-in. Entra ID does this for users in more
 /// than 200 groups.
 final class MissingGroupsAlerts implements AlertSource {
+    private static final AlertType NO_GROUPS = AlertType.warning(
+                    "users.groups-missing",
+                    "the identity provider {provider} did not send the groups of user"
+                            + " {user}; Carrel is using the user's last known groups",
+                    "configure the identity provider to send groups. For Entra ID, configure it to"
+                            + " send only the groups that are assigned to the application")
+            .per("provider")
+            .clusterWide();
+
     private static final Duration ALERT_DURATION = Duration.ofDays(1);
 
     private final InstantSource clock;
@@ -35,12 +45,7 @@ final class MissingGroupsAlerts implements AlertSource {
     public List<Alert> activeAlerts() {
         last.values().removeIf(it -> it.when.isBefore(clock.instant().minus(ALERT_DURATION)));
         return last.entrySet().stream()
-                .map(it -> new Alert(
-                        "users",
-                        "the identity provider " + it.getKey() + " did not send the groups of user "
-                                + it.getValue().user + "; Carrel is using the user's last known groups",
-                        "configure the identity provider to send groups. For Entra ID, configure"
-                                + " it to send only the groups that are assigned to the application"))
+                .map(it -> NO_GROUPS.with("provider", it.getKey(), "user", it.getValue().user))
                 .toList();
     }
 }

@@ -14,6 +14,7 @@ import org.carrel.auth.SubjectLookup;
 import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.Threads;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
@@ -23,6 +24,14 @@ import org.slf4j.LoggerFactory;
 /// Periodically checks the status of users at their identity providers. Each provider has its own thread, so that a
 /// slow provider does not delay the others.
 public final class ProviderUserMonitor implements AlertSource, AutoCloseable {
+    private static final AlertType PROVIDER_DOWN = AlertType.error(
+                    "users.provider-down",
+                    "the identity provider {provider} has not responded since {since}: {cause}",
+                    "restore the connection to the identity provider. Until then, the provider's users cannot"
+                            + " sign in. Users who are already signed in stay signed in for one day")
+            .per("provider")
+            .clusterWide();
+
     private static final Logger LOG = LoggerFactory.getLogger(ProviderUserMonitor.class);
     private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
 
@@ -69,12 +78,8 @@ public final class ProviderUserMonitor implements AlertSource, AutoCloseable {
     public List<Alert> activeAlerts() {
         List<Alert> all = new ArrayList<>();
         checks.forEach((id, each) -> each.outage()
-                .ifPresent(outage -> all.add(new Alert(
-                        "users",
-                        "the identity provider " + id + " has not responded since " + outage.since() + ": "
-                                + outage.reason(),
-                        "restore the connection to the identity provider. Until then, the provider's users"
-                                + " cannot sign in. Users who are already signed in stay signed in for one day"))));
+                .ifPresent(outage -> all.add(
+                        PROVIDER_DOWN.with("provider", id, "since", outage.since(), "cause", outage.reason()))));
         return all;
     }
 

@@ -24,6 +24,7 @@ import org.carrel.auth.file.UsersFileContent;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -39,6 +40,20 @@ import org.carrel.domain.user.UserId;
 /// Stores all accounts that are not in a users file, and maps user names to accounts. Removed accounts are kept
 /// forever, so that they can be distinguished from a new user with the same name. Reads never block.
 public final class UserRegistry implements UserDirectory, Accounts, AlertSource {
+    private static final AlertType NAME_CONFLICT = AlertType.warning(
+                    "users.name-conflict",
+                    "two users were created with the name {name} while nodes could not reach"
+                            + " each other; one of the two users is now named {user}",
+                    "inform the renamed user. To use a different name, remove the renamed user, add a"
+                            + " new user, and run `carrel user hand-over {user} NEW_USER`")
+            .per("user")
+            .clusterWide();
+    private static final AlertType NEAR_LIMIT = AlertType.warning(
+                    "users.near-limit",
+                    "{count} users are in the user registry, and the limit is {limit}",
+                    "remove users who no longer need access")
+            .clusterWide();
+
     public static final int MAX_USERS = 100_000;
 
     private static final int NEARLY_FULL = MAX_USERS / 10 * 9;
@@ -371,19 +386,9 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         List<Alert> problems = new ArrayList<>();
         for (RegisteredUser user : list())
             if (!user.user().equals(user.id().originalName()) && problems.size() < AlertSource.MAX_ALERTS)
-                problems.add(new Alert(
-                        "users",
-                        "two users were created with the name " + user.id().originalName()
-                                + " while nodes could not reach each other; one of the two users is now named "
-                                + user.user(),
-                        "inform the renamed user. To use a different name, remove the"
-                                + " renamed user, add a new user, and run `carrel user hand-over " + user.user()
-                                + " NEW_USER`"));
+                problems.add(NAME_CONFLICT.with("name", user.id().originalName(), "user", user.user()));
         if (users.all().size() >= NEARLY_FULL)
-            problems.add(new Alert(
-                    "users",
-                    users.all().size() + " users are in the user registry, and the limit is " + MAX_USERS,
-                    "remove users who no longer need access"));
+            problems.add(NEAR_LIMIT.with("count", users.all().size(), "limit", MAX_USERS));
         return problems;
     }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.file.WriteFault;
 import org.carrel.base.json.Json;
 import org.slf4j.Logger;
@@ -19,6 +20,18 @@ import org.slf4j.LoggerFactory;
 /// The records of one type on disk: a line `{"key": …, "value": …}` for each change. Lines with the same key are
 /// merged when they are read. Only one thread may write at a time.
 final class RecordFile<V> {
+    private static final AlertType DAMAGED = AlertType.error(
+                    "store.damaged",
+                    "{file}:{line} is damaged and was ignored",
+                    "in a cluster, the record is restored automatically from other nodes. On a single node, the"
+                            + " change stored in that line may be lost; if so, make the change again")
+            .per("file");
+    private static final AlertType UNSAVED = AlertType.error(
+            "disk.store-unsaved",
+            "could not save {file} ({cause}); recent changes are in effect,"
+                    + " but this node will lose them if it restarts",
+            "free up disk space; Carrel then saves the changes automatically");
+
     private static final Logger log = LoggerFactory.getLogger(RecordFile.class);
     /// The file is compacted when its line count exceeds twice the number of records plus this margin.
     private static final int SPARE_LINES = 1_000;
@@ -104,17 +117,8 @@ final class RecordFile<V> {
 
     List<Alert> problems() {
         List<Alert> problems = new ArrayList<>();
-        for (int line : damagedLines)
-            problems.add(new Alert(
-                    "store",
-                    location() + ":" + line + " is damaged and was ignored",
-                    "in a cluster, the record is restored automatically from other nodes. On a single"
-                            + " node, the change stored in that line may be lost; if so, make the change again"));
-        unsaved.ifPresent(reason -> problems.add(new Alert(
-                "disk",
-                "could not save " + location() + " (" + reason
-                        + "); recent changes are in effect, but this node will lose them if it restarts",
-                "free up disk space; Carrel then saves the changes automatically")));
+        for (int line : damagedLines) problems.add(DAMAGED.with("file", location(), "line", line));
+        unsaved.ifPresent(reason -> problems.add(UNSAVED.with("file", location(), "cause", reason)));
         return problems;
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.gateway.tls.ListenerCertificate;
 import org.carrel.gateway.tls.ServedKey;
@@ -18,6 +19,20 @@ import org.slf4j.LoggerFactory;
 /// Gives the listener the best certificate in the store, and reports problems with it. Until the first certificate
 /// arrives, the listener has a self-signed one, so that Carrel can start, answer challenges and show what is wrong.
 final class AutomaticCertificate implements ListenerCertificate, AlertSource {
+    private static final AlertType NOT_RENEWED = AlertType.warning(
+                    "certificate.not-renewed",
+                    "{cause}",
+                    "run `carrel certificate` for details. Carrel retries failed orders automatically; to try"
+                            + " now, run `carrel certificate --renew`. The certificate in use is valid until {expiry}")
+            .clusterWide();
+    private static final AlertType MISSING = AlertType.error(
+                    "certificate.missing",
+                    "{cause}",
+                    "run `carrel certificate` for details. Carrel retries failed orders automatically; to try"
+                            + " now, run `carrel certificate --renew`. Until a certificate is issued, browsers show a"
+                            + " security warning")
+            .clusterWide();
+
     private static final Logger log = LoggerFactory.getLogger(AutomaticCertificate.class);
 
     private final CertificateStore store;
@@ -83,14 +98,9 @@ final class AutomaticCertificate implements ListenerCertificate, AlertSource {
 
     @Override
     public List<Alert> activeAlerts() {
-        String consequence = served.map(it -> "The certificate in use is valid until " + it.notAfter())
-                .orElse("Until a certificate is issued, browsers show a security warning");
         return problem()
-                .map(what -> new Alert(
-                        "certificate",
-                        what,
-                        "run `carrel certificate` for details. Carrel retries failed orders automatically; to try now,"
-                                + " run `carrel certificate --renew`. " + consequence))
+                .map(what -> served.map(it -> NOT_RENEWED.with("cause", what, "expiry", it.notAfter()))
+                        .orElseGet(() -> MISSING.with("cause", what)))
                 .stream()
                 .toList();
     }

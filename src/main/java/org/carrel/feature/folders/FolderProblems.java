@@ -7,21 +7,30 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reports the most recent failure of each group folder as an alert.
 final class FolderProblems implements AlertSource {
+    static final AlertType OUTDATED = AlertType.warning(
+                    "folder.outdated",
+                    "the group folder {folder} is out of date on this node: {cause}",
+                    "fix the cause; this node retries automatically")
+            .per("folder");
+    static final AlertType MISSING = AlertType.error(
+                    "folder.missing",
+                    "the group folder {folder} is missing from sessions on this node: {cause}",
+                    "fix the cause, and ask the members to restart their sessions")
+            .per("folder");
+
     private static final Logger log = LoggerFactory.getLogger(FolderProblems.class);
 
     private final Map<String, String> reasons = new ConcurrentHashMap<>();
-    private final String effect;
-    private final String advice;
+    private final AlertType type;
 
-    /// @param effect completes the sentence "the group folder NAME ..."
-    FolderProblems(String effect, String advice) {
-        this.effect = effect;
-        this.advice = advice;
+    FolderProblems(AlertType type) {
+        this.type = type;
     }
 
     void report(String folder, IOException failure) {
@@ -43,10 +52,7 @@ final class FolderProblems implements AlertSource {
         return new TreeMap<>(reasons)
                 .entrySet().stream()
                         .limit(MAX_ALERTS)
-                        .map(it -> new Alert(
-                                "folder",
-                                "the group folder " + it.getKey() + " " + effect + ": " + it.getValue(),
-                                advice))
+                        .map(it -> type.with("folder", it.getKey(), "cause", it.getValue()))
                         .toList();
     }
 }

@@ -25,8 +25,7 @@ import org.carrel.session.kind.BundledFiles;
 final class MemberFolders implements SessionFolders, AlertSource {
     private static final String SCRIPT = "link-folders.sh";
 
-    private final FolderProblems problems = new FolderProblems(
-            "is missing from sessions on this node", "fix the cause, and ask the members to restart their sessions");
+    private final FolderProblems problems = new FolderProblems(FolderProblems.MISSING);
     private final NodeContext node;
     private final Supplier<List<FolderSettings>> settings;
     private final FolderGrants grants;

@@ -23,8 +23,7 @@ final class ReadOnlyCopies {
     private static final String CURRENT = "current";
     private static final String EMPTY = "empty";
 
-    final FolderProblems problems =
-            new FolderProblems("is out of date on this node", "fix the cause; this node retries automatically");
+    final FolderProblems problems = new FolderProblems(FolderProblems.OUTDATED);
     private final ReplicatedMap<FolderContent> contents;
     private final SharedArchives archives;
     private final FolderDirectories directories;

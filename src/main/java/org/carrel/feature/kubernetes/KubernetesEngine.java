@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
@@ -23,6 +24,13 @@ import org.slf4j.LoggerFactory;
 
 /// Runs each session as one pod (docs/adr/0066).
 final class KubernetesEngine implements Engine {
+    private static final AlertType WATCH_FAILED = AlertType.error(
+                    "kubernetes.watch-failed",
+                    "Carrel cannot watch the pods in the namespace {namespace}: {cause}",
+                    "Running sessions continue. Run `carrel check` to test the connection and the permissions.")
+            .per("namespace")
+            .clusterWide();
+
     private static final Logger log = LoggerFactory.getLogger(KubernetesEngine.class);
     /// Carrel has usually stopped the app already. The period is never 0, because the user's next pod could then start
     /// while an unreachable node still writes to the home.
@@ -122,11 +130,8 @@ final class KubernetesEngine implements Engine {
 
     @Override
     public List<Alert> activeAlerts() {
-        Optional<Alert> watch = pods.problem()
-                .map(cause -> new Alert(
-                        "kubernetes",
-                        "Carrel cannot watch the pods in the namespace " + settings.namespace() + ": " + cause,
-                        "Running sessions continue. Run `carrel check` to test the connection and the permissions."));
+        Optional<Alert> watch =
+                pods.problem().map(cause -> WATCH_FAILED.with("namespace", settings.namespace(), "cause", cause));
         return Stream.concat(watch.stream(), pruneGuard.alert().stream()).toList();
     }
 

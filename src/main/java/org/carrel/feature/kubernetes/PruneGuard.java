@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.base.PeriodicTask;
 import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
@@ -18,6 +19,14 @@ import org.jspecify.annotations.Nullable;
 /// Adds [PruneProtection] to the claims and pods that earlier versions created. The search is repeated, because a node
 /// of an earlier version may still create claims, and because the Role may gain its permissions later.
 final class PruneGuard implements AutoCloseable {
+    private static final AlertType UNPROTECTED = AlertType.error(
+                    "kubernetes.homes-unprotected",
+                    "Argo CD could delete the homes that an earlier version created in the namespace {namespace}",
+                    "Allow Carrel's Role to list and patch {resource}, or run `kubectl -n"
+                            + " {namespace} annotate pvc --overwrite -l {selector} {annotations}`.")
+            .per("namespace")
+            .clusterWide();
+
     private static final int PAGE_SIZE = 200;
     private static final int MAX_PAGES = 1_000;
 
@@ -90,15 +99,15 @@ final class PruneGuard implements AutoCloseable {
 
     Optional<Alert> alert() {
         if (!hasUnprotectedHomes) return Optional.empty();
-        return Optional.of(new Alert(
-                "kubernetes",
-                "Argo CD could delete the homes that an earlier version created in the namespace " + api.namespace(),
-                "Allow Carrel's Role to list and patch %s, or run `kubectl -n %s annotate pvc --overwrite -l %s %s`."
-                        .formatted(
-                                HomeVolume.CLAIMS,
-                                api.namespace(),
-                                claimSelector,
-                                pairs(PruneProtection.HOME.annotations(), " "))));
+        return Optional.of(UNPROTECTED.with(
+                "namespace",
+                api.namespace(),
+                "resource",
+                HomeVolume.CLAIMS,
+                "selector",
+                claimSelector,
+                "annotations",
+                pairs(PruneProtection.HOME.annotations(), " ")));
     }
 
     private static String pathOf(String collection, JsonNode object) {

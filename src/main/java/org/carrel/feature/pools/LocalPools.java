@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;
@@ -36,6 +37,12 @@ import org.slf4j.LoggerFactory;
 /// The pools open in the background, because the cloud client libraries are slow to load. If opening fails, for example
 /// because the ledger is unreadable, this class tries again. No cloud instance is launched until the pools are open.
 public final class LocalPools implements Pools, AutoCloseable {
+    private static final AlertType NOT_GATEWAY = AlertType.warning(
+                    "pools.not-gateway",
+                    "this node cannot manage the pool {pool} because the node does not have the gateway role",
+                    "remove the pool from this node's settings, or join the node to the cluster again as a gateway")
+            .per("pool");
+
     /// The file with the key that signs commands to cloud instances. A node uses this file only if it is not in a
     /// cluster.
     static final String KEY_FILE = "pools.key";
@@ -101,12 +108,7 @@ public final class LocalPools implements Pools, AutoCloseable {
         List<Alert> alerts = new ArrayList<>();
         for (PoolSettings pool : pools) {
             if (managed.contains(pool)) continue;
-            Alert alert = new Alert(
-                    "pools",
-                    "this node cannot manage the pool " + pool.name()
-                            + " because the node does not have the gateway role",
-                    "remove the pool from this node's settings, or join"
-                            + " the node to the cluster again as a gateway");
+            Alert alert = NOT_GATEWAY.with("pool", pool.name());
             log.warn("{}; {}", alert.what(), alert.next());
             alerts.add(alert);
         }

@@ -6,12 +6,33 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.view.View;
 import org.carrel.web.api.RevisionStatus;
 
 /// Reports lost conflicts, and nodes that do not use the current revision.
 record RevisionAlerts(RevisionRecords records, Supplier<View> view) implements AlertSource {
-    private static final String TOPIC = "revisions";
+    private static final AlertType CONFLICT = AlertType.warning(
+                    "revisions.conflict",
+                    "revision {lost} from {loser} lost a conflict with revision {current}"
+                            + " from {winner}, so its changes are not in effect",
+                    "combine the changes on one node, and run `carrel apply` there. To keep the current"
+                            + " settings instead, run `carrel apply --rollback {current}`")
+            .per("lost", "loser")
+            .clusterWide();
+    private static final AlertType UNSUPPORTED = AlertType.warning(
+                    "revisions.unsupported",
+                    "{node} cannot use revision {revision}: its version of Carrel is too old",
+                    "upgrade the node; until then, it uses its own files")
+            .per("node")
+            .clusterWide();
+    private static final AlertType UNUSABLE = AlertType.error(
+                    "revisions.unusable",
+                    "{node} cannot use revision {revision}: {cause}",
+                    "fix the problem, or run `carrel apply --rollback`. Until then, the"
+                            + " node keeps its previous settings and apps")
+            .per("node")
+            .clusterWide();
 
     @Override
     public List<Alert> activeAlerts() {
@@ -26,27 +47,15 @@ record RevisionAlerts(RevisionRecords records, Supplier<View> view) implements A
     }
 
     private static Alert conflict(RevisionManifest lost, RevisionManifest current) {
-        return new Alert(
-                TOPIC,
-                "revision %d from %s lost a conflict with revision %d from %s, so its changes are not in effect"
-                        .formatted(lost.number(), lost.author(), current.number(), current.author()),
-                "combine the changes on one node, and run `carrel apply` there. To keep the"
-                        + " current settings instead, run `carrel apply --rollback " + current.number() + "`");
+        return CONFLICT.with(
+                "lost", lost.number(), "loser", lost.author(), "current", current.number(), "winner", current.author());
     }
 
     private static Optional<Alert> problem(RevisionStatus status, RevisionManifest current) {
-        String what = status.node() + " cannot use revision " + current.number() + ": ";
         if (status.state().equals(RevisionStatus.UNSUPPORTED)
                 && current.content().isPresent())
-            return Optional.of(new Alert(
-                    TOPIC,
-                    what + "its version of Carrel is too old",
-                    "upgrade the node; until then, it uses its own files"));
+            return Optional.of(UNSUPPORTED.with("node", status.node(), "revision", current.number()));
         return Optional.ofNullable(status.problem())
-                .map(problem -> new Alert(
-                        TOPIC,
-                        what + problem,
-                        "fix the problem, or run `carrel apply --rollback`."
-                                + " Until then, the node keeps its previous settings and apps"));
+                .map(problem -> UNUSABLE.with("node", status.node(), "revision", current.number(), "cause", problem));
     }
 }

@@ -19,6 +19,7 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.RandomBytes;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
@@ -34,6 +35,12 @@ import org.slf4j.LoggerFactory;
 /// With `PrivateData=jobs`, other accounts' jobs are simply absent from the list. A missing job is therefore looked up
 /// with its owner's account, in one call for all of that owner's jobs.
 final class QueueMonitor implements AlertSource {
+    private static final AlertType LIST_FAILED = AlertType.error(
+                    "slurm.list-failed",
+                    "Carrel could not list Slurm jobs: {cause}",
+                    "Run `carrel check` on this node. Running sessions continue.")
+            .clusterWide();
+
     private static final Logger log = LoggerFactory.getLogger(QueueMonitor.class);
 
     private final SlurmSettings settings;
@@ -201,11 +208,6 @@ final class QueueMonitor implements AlertSource {
 
     @Override
     public List<Alert> activeAlerts() {
-        return failure.stream()
-                .map(reason -> new Alert(
-                        "slurm",
-                        "Carrel could not list Slurm jobs: " + reason,
-                        "Run `carrel check` on this node. Running sessions continue."))
-                .toList();
+        return failure.stream().map(reason -> LIST_FAILED.with("cause", reason)).toList();
     }
 }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.carrel.auth.UserDirectory;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.file.TextFile;
 import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.config.Settings;
@@ -30,6 +31,18 @@ import org.slf4j.LoggerFactory;
 /// Sets up usage accounting. Usage is recorded in this node's ledger, and reports come from either the ledgers of all
 /// nodes or a central database.
 public final class UsageLedger implements AlertSource, AutoCloseable {
+    private static final AlertType LOCAL_FAILED = AlertType.error(
+            "ledger.local-failed",
+            "{cause}",
+            "fix the reported error. Sessions keep running in the meantime, and their usage"
+                    + " will be recorded when Carrel can write to the ledger again");
+    private static final AlertType DATABASE_FAILED = AlertType.warning(
+                    "ledger.database-failed",
+                    "{cause}",
+                    "fix the reported error. Sessions keep running in the meantime, and their usage"
+                            + " will be recorded when Carrel can write to the ledger again")
+            .clusterWide();
+
     private static final Logger log = LoggerFactory.getLogger(UsageLedger.class);
 
     private final NodeName node;
@@ -148,12 +161,9 @@ public final class UsageLedger implements AlertSource, AutoCloseable {
 
     @Override
     public List<Alert> activeAlerts() {
-        return Stream.concat(localLedger.problem().stream(), central.flatMap(CentralLedger::problem).stream())
-                .map(what -> new Alert(
-                        "ledger",
-                        what,
-                        "fix the reported error. Sessions keep running in the meantime, and their"
-                                + " usage will be recorded when Carrel can write to the ledger again"))
+        return Stream.concat(
+                        localLedger.problem().stream().map(it -> LOCAL_FAILED.with("cause", it)),
+                        central.flatMap(CentralLedger::problem).stream().map(it -> DATABASE_FAILED.with("cause", it)))
                 .toList();
     }
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.base.KeyedPermits;
 import org.carrel.base.file.FileTimeoutException;
 import org.carrel.base.file.FileTimeouts;
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
 /// Accesses home directories, their replicas and the file of assigned uids. All of these may be on a file server, so
 /// each operation has a timeout. An operation for one user never waits for another user's files.
 final class LocalUserFiles implements UserFiles {
+    private static final AlertType STORAGE_UNAVAILABLE =
+            AlertType.error("files.storage-unavailable", "{cause}", UserHomes.STORAGE_ADVICE);
+
     private static final Logger log = LoggerFactory.getLogger(LocalUserFiles.class);
 
     /// The timeout for accessing a home. A sleeping disk takes ten seconds to spin up.
@@ -274,7 +278,7 @@ final class LocalUserFiles implements UserFiles {
         } catch (FileTimeoutException slow) {
             return ownerProblem;
         } catch (HomesStorage.Unavailable refused) {
-            return Optional.of(new Alert("files", refused.problem, UserHomes.STORAGE_ADVICE));
+            return Optional.of(STORAGE_UNAVAILABLE.with("cause", refused.problem));
         }
     }
 

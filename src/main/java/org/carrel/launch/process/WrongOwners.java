@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.Owner;
@@ -20,6 +21,11 @@ import org.slf4j.LoggerFactory;
 /// Finds, locks and repairs the homes and replicas whose files belong to the wrong one of Carrel's uids
 /// (docs/adr/0083). Their users cannot read them, and another user usually can. This class requires root.
 public final class WrongOwners {
+    private static final AlertType WRONG_UID = AlertType.error(
+            "files.wrong-uid",
+            "these directories in {directory} belong to the wrong uid, so other users may have had access: {names}",
+            "run `carrel storage --repair` on this node to give each directory to the user whose name it has");
+
     private static final Logger log = LoggerFactory.getLogger(WrongOwners.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int MAX_NAMES = 10;
@@ -106,10 +112,6 @@ public final class WrongOwners {
                 .limit(MAX_NAMES)
                 .collect(Collectors.joining(", "));
         String more = wrong.size() > MAX_NAMES ? " and " + (wrong.size() - MAX_NAMES) + " more" : "";
-        return Optional.of(new Alert(
-                "files",
-                "these directories in " + directories.homes()
-                        + " belong to the wrong uid, so other users may have had access: " + names + more,
-                "run `carrel storage --repair` on this node to give each directory to the user whose name it has"));
+        return Optional.of(WRONG_UID.with("directory", directories.homes(), "names", names + more));
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.ClockReading;
@@ -14,6 +15,20 @@ import org.carrel.domain.machine.NodeName;
 
 /// Reports the nodes whose clocks differ from this node's. Nodes that do not respond are ignored.
 public record ClockSkewAlerts(Views views, Nodes nodes, Supplier<ClockReading> localClock) implements AlertSource {
+    private static final AlertType INTERNAL_SKEW = AlertType.warning(
+                    "clock.internal-skew",
+                    "the time that Carrel uses on {node} is {seconds} seconds {direction}"
+                            + " this node's clock, although the system clocks agree",
+                    "Carrel reads the system clock only at startup. If you corrected the clock of a"
+                            + " node, run this command on that node: systemctl reload carrel")
+            .clusterWide();
+    private static final AlertType SYSTEM_SKEW = AlertType.warning(
+                    "clock.system-skew",
+                    "the clock of {node} is {seconds} seconds {direction} this node's clock",
+                    "synchronize the clocks of all nodes, for example with `timedatectl set-ntp true`. Then,"
+                            + " on the node whose clock was wrong, run: systemctl reload carrel")
+            .clusterWide();
+
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     @Override
@@ -33,19 +48,16 @@ public record ClockSkewAlerts(Views views, Nodes nodes, Supplier<ClockReading> l
     }
 
     private static Alert alert(NodeName node, Skew skew) {
-        String difference = Math.round(skew.offset().abs().toMillis() / 1000.0) + " seconds "
-                + (skew.offset().isNegative() ? "behind" : "ahead of") + " this node's clock";
-        return skew.onlyInternal()
-                ? new Alert(
-                        "clock",
-                        "the time that Carrel uses on " + node + " is " + difference
-                                + ", although the system clocks agree",
-                        "Carrel reads the system clock only at startup. If you corrected the clock"
-                                + " of a node, run this command on that node: systemctl reload carrel")
-                : new Alert(
-                        "clock",
-                        "the clock of " + node + " is " + difference,
-                        "synchronize the clocks of all nodes, for example with `timedatectl set-ntp true`."
-                                + " Then, on the node whose clock was wrong, run: systemctl reload carrel");
+        AlertType type = skew.onlyInternal() ? INTERNAL_SKEW : SYSTEM_SKEW;
+        long seconds = Math.round(skew.offset().toMillis() / 1000.0);
+        return type.with(
+                "node",
+                node,
+                "offset",
+                (seconds > 0 ? "+" : "") + seconds,
+                "seconds",
+                Math.abs(seconds),
+                "direction",
+                skew.offset().isNegative() ? "behind" : "ahead of");
     }
 }

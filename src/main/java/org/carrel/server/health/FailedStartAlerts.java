@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.End;
@@ -22,6 +23,13 @@ import org.carrel.domain.user.Visitor;
 
 /// Reports the apps that users could not start in the last `WINDOW`, on any node.
 public final class FailedStartAlerts implements AlertSource {
+    private static final AlertType FAILED = AlertType.warning(
+                    "starts.failed",
+                    "the app {app} failed to start {times} in the last {minutes} minutes, most recently on {node}",
+                    "open History and choose \"Only errors\" to see the causes and the last log lines")
+            .per("app")
+            .clusterWide();
+
     static final Duration WINDOW = Duration.ofMinutes(30);
     private static final int MAX_FAILURES = 10_000;
 
@@ -72,10 +80,16 @@ public final class FailedStartAlerts implements AlertSource {
     private static Alert alert(List<Failure> ofOneApp) {
         Failure last = ofOneApp.getLast();
         String times = ofOneApp.size() == 1 ? "once" : ofOneApp.size() + " times";
-        return new Alert(
-                "starts",
-                "the app " + last.app() + " failed to start " + times + " in the last " + WINDOW.toMinutes()
-                        + " minutes, most recently on " + last.node(),
-                "open History and choose \"Only errors\" to see the causes and the last log lines");
+        return FAILED.with(
+                "app",
+                last.app(),
+                "times",
+                times,
+                "count",
+                ofOneApp.size(),
+                "minutes",
+                WINDOW.toMinutes(),
+                "node",
+                last.node());
     }
 }

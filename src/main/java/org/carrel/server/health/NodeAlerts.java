@@ -8,12 +8,26 @@ import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.file.UsersFileContent.Fault;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.config.LiveAppCatalog;
 
 /// Collects all of this node's alerts for administrators: rejected settings, invalid lines in the users file, and the
 /// alerts of other components.
 public record NodeAlerts(LiveAppCatalog catalog, UsersFile users, List<AlertSource> sources) implements AlertSource {
+    private static final AlertType INVALID_SETTINGS = AlertType.error(
+            "settings.invalid",
+            "{cause}",
+            "fix the settings file; `carrel check` shows which line is wrong. Until the"
+                    + " file is fixed, Carrel keeps the previous list of apps");
+    private static final AlertType INVALID_USERS_FILE = AlertType.error(
+            "users.file-invalid", "{file}: {cause}", "fix the users file; Carrel reloads it automatically");
+    private static final AlertType INVALID_USERS_LINE = AlertType.warning(
+                    "users.line-invalid",
+                    "{file}:{line}: {cause}",
+                    "fix this line; until then, Carrel ignores it. Carrel reloads the users file automatically")
+            .clusterWide();
+
     @Override
     public List<Alert> activeAlerts() {
         List<Alert> all = new ArrayList<>();
@@ -26,27 +40,16 @@ public record NodeAlerts(LiveAppCatalog catalog, UsersFile users, List<AlertSour
     static List<Alert> settings(Optional<SettingsReport> problem) {
         return problem.map(SettingsReport::lines).orElse(List.of()).stream()
                 .limit(MAX_ALERTS)
-                .map(line -> new Alert(
-                        "settings",
-                        line,
-                        "fix the settings file; `carrel check` shows which line is wrong."
-                                + " Until the file is fixed, Carrel keeps the previous list of apps"))
+                .map(line -> INVALID_SETTINGS.with("cause", line))
                 .toList();
     }
 
     static List<Alert> users(Path file, List<Fault> faults) {
         return faults.stream()
                 .limit(MAX_ALERTS)
-                .map(
-                        fault -> fault.line() == 0
-                                ? new Alert(
-                                        "users",
-                                        file + ": " + fault.what(),
-                                        "fix the users file; Carrel reloads it automatically")
-                                : new Alert(
-                                        "users",
-                                        file + ":" + fault.line() + ": " + fault.what(),
-                                        "fix this line; until then, Carrel ignores it. Carrel reloads the users file automatically"))
+                .map(fault -> fault.line() == 0
+                        ? INVALID_USERS_FILE.with("file", file, "cause", fault.what())
+                        : INVALID_USERS_LINE.with("file", file, "line", fault.line(), "cause", fault.what()))
                 .toList();
     }
 }

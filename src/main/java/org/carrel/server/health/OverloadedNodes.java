@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -18,6 +19,21 @@ import org.carrel.domain.machine.NodeName;
 /// Reports nodes whose CPU or memory has been exhausted for at least `MIN_DURATION`. A shorter peak is normal, for
 /// example when all students in a course start their sessions.
 public final class OverloadedNodes implements AlertSource {
+    static final AlertType CPU = AlertType.warning(
+                    "overload.cpu",
+                    "node {node} has been using almost all of its CPU for {minutes}"
+                            + " minutes, so sessions may be slow or fail to start",
+                    "check which sessions or other programs use the most. Stop them, drain the node, or add a node")
+            .per("node")
+            .clusterWide();
+    static final AlertType MEMORY = AlertType.warning(
+                    "overload.memory",
+                    "node {node} has been using almost all of its memory for {minutes}"
+                            + " minutes, so sessions may be slow or fail to start",
+                    "check which sessions or other programs use the most. Stop them, drain the node, or add a node")
+            .per("node")
+            .clusterWide();
+
     static final Duration MIN_DURATION = Duration.ofMinutes(2);
     private static final int START_PERCENT = 95;
     /// An overload ends when CPU or memory usage falls below this percentage. The value is lower than
@@ -28,7 +44,7 @@ public final class OverloadedNodes implements AlertSource {
 
     private volatile Map<Resource, Instant> exhaustedSince = Map.of();
 
-    record Resource(NodeName node, String name) {}
+    record Resource(NodeName node, AlertType overload) {}
 
     public OverloadedNodes(InstantSource clock) {
         this.clock = clock;
@@ -41,9 +57,9 @@ public final class OverloadedNodes implements AlertSource {
                 .map(OtherNode.Hint::facts);
         Map<Resource, Double> used = new LinkedHashMap<>();
         Stream.concat(view.nodes().stream(), others).forEach(node -> {
-            used.put(new Resource(node.name(), "CPU"), node.cpuPercent());
+            used.put(new Resource(node.name(), CPU), node.cpuPercent());
             used.put(
-                    new Resource(node.name(), "memory"),
+                    new Resource(node.name(), MEMORY),
                     100.0 * node.memoryUsedBytes() / Math.max(1, node.memoryTotalBytes()));
         });
         update(used);
@@ -64,13 +80,7 @@ public final class OverloadedNodes implements AlertSource {
         exhaustedSince.forEach((resource, since) -> {
             Duration length = Duration.between(since, clock.instant());
             if (length.compareTo(MIN_DURATION) >= 0 && problems.size() < MAX_ALERTS)
-                problems.add(
-                        new Alert(
-                                "overload",
-                                "node " + resource.node() + " has been using almost all of its " + resource.name()
-                                        + " for " + length.toMinutes()
-                                        + " minutes, so sessions may be slow or fail to start",
-                                "check which sessions or other programs use the most. Stop them, drain the node, or add a node"));
+                problems.add(resource.overload().with("node", resource.node(), "minutes", length.toMinutes()));
         });
         return problems;
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.rpc.NodeProtocol;
@@ -18,7 +19,14 @@ import org.jspecify.annotations.Nullable;
 /// Reports nodes whose shared settings or apps differ from this gateway's, in a cluster that uses no revisions. Nodes
 /// that run another version are skipped.
 public record SettingsMismatchAlerts(NodeName self, Views views, Nodes nodes) implements AlertSource {
-    public static final String TOPIC = "settings-differ";
+    private static final AlertType MISMATCH = AlertType.warning(
+                    "settings-differ.nodes",
+                    "the settings or apps on {node} differ from those on this node: {keys}",
+                    "run `sudo carrel apply` on the machine that has the right files, or copy these files to"
+                            + " every node. If the difference is intended, set `cluster.allow-differences: true` on the node"
+                            + " that differs")
+            .clusterWide();
+
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final NodeCall<SummaryRequest, SummaryResponse> CALL = new NodeCall<>(
             "/v1/settings-digests",
@@ -69,10 +77,6 @@ public record SettingsMismatchAlerts(NodeName self, Views views, Nodes nodes) im
     }
 
     private static Alert alert(NodeName node, List<String> keys) {
-        return new Alert(
-                TOPIC,
-                "the settings or apps on " + node + " differ from those on this node: " + SettingsDigests.list(keys),
-                "run `sudo carrel apply` on the machine that has the right files, or copy these files to every node."
-                        + " If the difference is intended, set `cluster.allow-differences: true` on the node that differs");
+        return MISMATCH.with("node", node, "keys", SettingsDigests.list(keys));
     }
 }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.carrel.auth.identity.FileUsers;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
@@ -19,6 +20,19 @@ import org.carrel.domain.machine.NodeName;
 /// to sign in on one node but not on the other.
 /// @param localUsers supplies the users in this node's users file
 public record UsersFileMismatchAlerts(Views views, Nodes nodes, Supplier<FileUsers> localUsers) implements AlertSource {
+    private static final AlertType FILES_DIFFER = AlertType.warning(
+                    "users-differ.files",
+                    "the users file on {node} differs from the one on this node",
+                    "copy the same users file to every node, or move these users to the"
+                            + " cluster's user registry with `carrel user import FILE`")
+            .clusterWide();
+    private static final AlertType USERS_DIFFER = AlertType.warning(
+                    "users-differ.users",
+                    "the users file on {node} differs from the one on this node; affected users: {users}",
+                    "copy the same users file to every node, or move these users to the"
+                            + " cluster's user registry with `carrel user import FILE`")
+            .clusterWide();
+
     public static final String TOPIC = "users-differ";
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_LISTED_USERS = 5;
@@ -45,12 +59,9 @@ public record UsersFileMismatchAlerts(Views views, Nodes nodes, Supplier<FileUse
         String affected = names.size() > MAX_LISTED_USERS
                 ? listed + " and " + (names.size() - MAX_LISTED_USERS) + " more"
                 : listed;
-        return new Alert(
-                TOPIC,
-                "the users file on " + node + " differs from the one on this node"
-                        + (affected.isEmpty() ? "" : "; affected users: " + affected),
-                "copy the same users file to every node, or move these users to"
-                        + " the cluster's user registry with `carrel user import FILE`");
+        return affected.isEmpty()
+                ? FILES_DIFFER.with("node", node)
+                : USERS_DIFFER.with("node", node, "users", affected);
     }
 
     /// Returns the user names whose entries differ between the two maps. If a map was truncated at

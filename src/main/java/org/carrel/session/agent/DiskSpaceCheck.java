@@ -10,11 +10,22 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.domain.machine.NodeName;
 
 /// Checks whether the state directory's disk is writable and has enough space for new sessions. A failed check does not
 /// affect running sessions. This class is thread-safe.
 final class DiskSpaceCheck implements AlertSource {
+    private static final AlertType FULL = AlertType.error(
+            "disk.full",
+            "the disk of {node} is full: {free} MiB is free and at least {required}"
+                    + " MiB is required; free up space in {directory}",
+            "running sessions continue; new sessions can start again as soon as disk space is available");
+    private static final AlertType UNWRITABLE = AlertType.error(
+            "disk.unwritable",
+            "could not write to the disk of {node}: {cause}; contact an administrator",
+            "running sessions continue; new sessions can start again as soon as disk space is available");
+
     private final NodeName node;
     private final Path directory;
     private final long reserveBytes;
@@ -39,33 +50,28 @@ final class DiskSpaceCheck implements AlertSource {
     /// After a write has failed, each call attempts a test write. As soon as a test write succeeds, the node
     /// accepts sessions again.
     Optional<String> findProblem() {
+        return check().map(Alert::what);
+    }
+
+    private Optional<Alert> check() {
         try {
             long free = Files.getFileStore(directory).getUsableSpace();
-            if (free < reserveBytes) return Optional.of(diskFullMessage(free));
+            if (free < reserveBytes)
+                return Optional.of(FULL.with(
+                        "node", node, "free", free >> 20, "required", reserveBytes >> 20, "directory", directory));
             if (lastWriteError.isPresent()) {
                 tryWriting();
                 recordSuccess();
             }
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(
-                    "could not write to the disk of " + node + ": " + e.getMessage() + "; contact an administrator");
+            return Optional.of(UNWRITABLE.with("node", node, "cause", e.getMessage()));
         }
     }
 
     @Override
     public List<Alert> activeAlerts() {
-        return findProblem().stream()
-                .map(reason -> new Alert(
-                        "disk",
-                        reason,
-                        "running sessions continue; new sessions can start again as soon as disk space is available"))
-                .toList();
-    }
-
-    private String diskFullMessage(long free) {
-        return "the disk of " + node + " is full: " + (free >> 20) + " MiB is free and at least " + (reserveBytes >> 20)
-                + " MiB is required; free up space in " + directory;
+        return check().stream().toList();
     }
 
     private void tryWriting() throws IOException {

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.OnDemandLoop;
 import org.carrel.base.Threads;
 import org.carrel.config.catalog.AppCatalog;
@@ -42,6 +43,13 @@ import org.slf4j.LoggerFactory;
 /// download's progress or failure. If `source` changes to a new revision, new sessions use the old revision until the
 /// download is complete. [BranchCheckouts] keeps the state of an app that has a `branch` setting.
 public final class DownloadingAppCatalog extends ForwardingAppCatalog implements AlertSource, AutoCloseable {
+    private static final AlertType UPDATE_FAILED = AlertType.warning(
+                    "source.update-failed",
+                    "{app} is still using its previous files because the update failed: {cause}",
+                    "correct the app's `source` or `prepare` setting, or roll back to the app's previous revision")
+            .per("app")
+            .clusterWide();
+
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /// How long to cache the result of checking whether a downloaded app can start. The check can be slow.
     static final Duration PROBLEM_CACHE_TIME = Duration.ofSeconds(30);
@@ -188,11 +196,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
         updateErrors.keySet().retainAll(offered);
         return updateErrors.entrySet().stream()
                 .limit(MAX_ALERTS)
-                .map(it -> new Alert(
-                        "source",
-                        it.getKey() + " is still using its previous files because the update failed: " + it.getValue(),
-                        "correct the app's `source` or `prepare` setting, or"
-                                + " roll back to the app's previous revision"))
+                .map(it -> UPDATE_FAILED.with("app", it.getKey(), "cause", it.getValue()))
                 .toList();
     }
 

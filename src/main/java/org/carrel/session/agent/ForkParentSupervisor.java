@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.Cadence;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.NodeFacts;
@@ -50,6 +51,14 @@ import org.slf4j.LoggerFactory;
 /// An outdated parent forks no new sessions. Its existing children may use files that it created while loading the app.
 /// The parent therefore keeps running until all its possible children have ended.
 final class ForkParentSupervisor implements AlertSource, AutoCloseable {
+    private static final AlertType NOT_FORKED = AlertType.warning(
+                    "fork.refused",
+                    "sessions of {app} start without forking, because {cause}",
+                    "the app must not open connections while it loads; open them in its server function or in"
+                            + " onStart. Alternatively, set `start: ordinary` to turn off forking")
+            .per("app")
+            .clusterWide();
+
     /// The age at which a parent process is replaced. The packages that it loaded may have been updated in the
     /// meantime.
     static final Duration MAX_AGE = Duration.ofHours(24);
@@ -156,13 +165,8 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     @Override
     public List<Alert> activeAlerts() {
         List<Alert> all = new ArrayList<>();
-        attempts.forEach((app, attempt) -> attempt.refusal()
-                .ifPresent(reason -> all.add(new Alert(
-                        "fork",
-                        "sessions of " + app + " start without forking, because " + reason,
-                        "the app must not open connections while it loads; open them in its"
-                                + " server function or in onStart. Alternatively, set"
-                                + " `start: ordinary` to turn off forking"))));
+        attempts.forEach((app, attempt) ->
+                attempt.refusal().ifPresent(reason -> all.add(NOT_FORKED.with("app", app, "cause", reason))));
         return all.stream().limit(AlertSource.MAX_ALERTS).toList();
     }
 

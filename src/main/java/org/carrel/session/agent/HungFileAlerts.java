@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
@@ -19,6 +20,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// A homes directory that is not this node's storage has the same effect on users, and is reported here too.
 record HungFileAlerts(AgentContext agentContext) implements AlertSource {
+    private static final AlertType HUNG = AlertType.error(
+                    "files.not-responding",
+                    "the disk or file server for {path} is not responding",
+                    "check the disk or file server. Apps that need these files cannot start"
+                            + " until it responds; other apps are not affected")
+            .per("path")
+            .clusterWide();
+
     private static final Logger log = LoggerFactory.getLogger(HungFileAlerts.class);
 
     @Override
@@ -33,12 +42,7 @@ record HungFileAlerts(AgentContext agentContext) implements AlertSource {
             } catch (IOException e) {
                 log.warn("could not check for unresponsive file systems cause={}", e.toString());
             }
-        Stream<Alert> hung = paths.stream()
-                .map(path -> new Alert(
-                        "files",
-                        "the disk or file server for " + path + " is not responding",
-                        "check the disk or file server. Apps that need these files"
-                                + " cannot start until it responds; other apps are not affected"));
+        Stream<Alert> hung = paths.stream().map(path -> HUNG.with("path", path));
         return Stream.concat(problems.stream(), hung).limit(MAX_ALERTS).toList();
     }
 }

@@ -1,10 +1,13 @@
 package org.carrel.session.agent;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Launcher.WorkloadStatus;
@@ -13,6 +16,17 @@ import org.carrel.launch.LocalLauncher;
 /// Reports an alert for each orphan. An orphan is a running process or container that is marked as a Carrel session but
 /// has no session record. Its owner is unknown, so Carrel neither allows access to the orphan nor stops it.
 final class OrphanWorkloads implements AlertSource {
+    private static final AlertType PROCESS = AlertType.warning(
+                    "orphan.process",
+                    "a process or container of session {session} is running but has no session record, pid {pid}",
+                    "inspect the process (ps -fp {pid}), then stop it manually (kill {pid}); its log is {log}")
+            .per("session");
+    private static final AlertType WORKLOAD = AlertType.warning(
+                    "orphan.workload",
+                    "a process or container of session {session} is running but has no session record",
+                    "find the process or container by its identifier {handle}, then stop it manually")
+            .per("session");
+
     private final AgentContext agentContext;
     private final Map<SessionId, Handle> found;
 
@@ -34,17 +48,10 @@ final class OrphanWorkloads implements AlertSource {
 
     private Alert alertFor(SessionId id, Handle handle) {
         OptionalLong pid = agentContext.pid(handle);
-        String logHint = agentContext
-                .capability(handle, LocalLauncher.class)
-                .map(launcher -> "; its log is " + launcher.log(id))
-                .orElse("");
-        return new Alert(
-                "orphan",
-                "a process or container of session " + id + " is running but has no session record"
-                        + (pid.isPresent() ? ", pid " + pid.getAsLong() : ""),
-                pid.isPresent()
-                        ? "inspect the process (ps -fp " + pid.getAsLong() + "), then stop it manually (kill "
-                                + pid.getAsLong() + ")" + logHint
-                        : "find the process or container by its identifier " + handle + ", then stop it manually");
+        Optional<Path> log =
+                agentContext.capability(handle, LocalLauncher.class).map(launcher -> launcher.log(id));
+        return pid.isPresent() && log.isPresent()
+                ? PROCESS.with("session", id, "pid", pid.getAsLong(), "log", log.get())
+                : WORKLOAD.with("session", id, "handle", handle);
     }
 }

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.Cadence;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.NodeFacts;
@@ -53,6 +54,13 @@ import org.slf4j.LoggerFactory;
 /// Each warm session's key contains the `AppFingerprint`. After Carrel restarts, the keys show which warm sessions are
 /// up to date, so this class stores nothing on disk.
 final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
+    private static final AlertType START_FAILED = AlertType.warning(
+                    "warm.start-failed",
+                    "could not start sessions in advance for the app {app}: {cause}",
+                    "start a session of the app and check its log; make sure the app does not write to its own directory")
+            .per("app")
+            .clusterWide();
+
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
     /// The interval between scans of the apps' files, and therefore the longest delay before a change is noticed.
     private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
@@ -149,12 +157,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     public List<Alert> activeAlerts() {
         List<Alert> all = new ArrayList<>();
         backoffs.forEach((app, backoff) -> {
-            if (!backoff.reason().isEmpty())
-                all.add(new Alert(
-                        "warm",
-                        "could not start sessions in advance for the app " + app + ": " + backoff.reason(),
-                        "start a session of the app and check its log; make"
-                                + " sure the app does not write to its own directory"));
+            if (!backoff.reason().isEmpty()) all.add(START_FAILED.with("app", app, "cause", backoff.reason()));
         });
         return all.stream().limit(AlertSource.MAX_ALERTS).toList();
     }

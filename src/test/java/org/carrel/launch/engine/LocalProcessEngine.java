@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
@@ -166,7 +167,10 @@ final class LocalProcessEngine implements Engine {
 
     @Override
     public List<Alert> activeAlerts() {
-        return isDown ? List.of(new Alert("engine", "the scheduler is down", "start it")) : List.of();
+        return isDown
+                ? List.of(AlertType.error("engine.down", "the scheduler is down", "start it")
+                        .with())
+                : List.of();
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
@@ -136,7 +136,10 @@ class StarterWireTest {
             new Response.FoundChildren(List.of(new Child(7, 0, 4244, Duration.ofMillis(12_345), new Usage(1, 2, 3)))),
             new Response.DirectoriesCreated(
                     new ContainerHost.RunAs(70_000, 70_001, List.of(5, 7), true, "lovelace", "/srv/homes/ada")),
-            new Response.StorageProblem(Optional.of(new Alert("files", "not mounted", "mount it"))),
+            new Response.StorageProblem(
+                    Optional.of(AlertType.error("files.unmounted", "{path} is not mounted", "mount it")
+                            .per("path")
+                            .with("path", "/home"))),
             new Response.HungFiles(List.of("/srv/homes/ada")),
             new Response.Slurm(new SlurmRunner.Output(1, "text", "errors")),
             new Response.Refused("no such program: R"),

@@ -38,7 +38,7 @@ class ClusterProblemsTest {
     @Test
     void overload_is_reported_only_while_it_lasts() {
         OverloadedNodes nodes = new OverloadedNodes(() -> now);
-        var cpu = new OverloadedNodes.Resource(new NodeName("n2"), "CPU");
+        var cpu = new OverloadedNodes.Resource(new NodeName("n2"), OverloadedNodes.CPU);
         nodes.update(Map.of(cpu, 100.0));
         assertThat(nodes.activeAlerts()).isEmpty();
         now = now.plus(OverloadedNodes.MIN_DURATION);

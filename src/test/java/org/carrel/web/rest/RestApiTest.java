@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
@@ -179,7 +179,9 @@ class RestApiTest {
 
     @Test
     void only_administrators_can_list_alerts() throws Exception {
-        fixture.alerts = List.of(new Alert("users", "users:7: a group must match", "mend the line"));
+        fixture.alerts =
+                List.of(AlertType.warning("users.line-invalid", "users:{line}: a group must match", "mend the line")
+                        .with("line", 7));
         assertThat(fixture.send(TestRequest.get(ApiProtocol.ALERTS).as("ada")).status())
                 .isEqualTo(403);
         JsonNode items = body(fixture.send(TestRequest.get(ApiProtocol.ALERTS).as("admin", "admin")))

@@ -25,6 +25,11 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
             "could not write a backup to {directory}: {cause}",
             "fix the cause, and check that the directory is owned by the user that Carrel runs as. Carrel"
                     + " tries again in one hour; to create a backup now, run: carrel backup FILE");
+    private static final AlertType INCOMPLETE = AlertType.error(
+            "backup.incomplete",
+            "the backup {file} is incomplete: {missing}",
+            "see the log for a full list of what was not backed up. Fix the cause,"
+                    + " then create a new backup with: carrel backup FILE");
 
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
     /// The delay between startup and the first check for a due backup. It gives this node time to join its cluster.
@@ -107,12 +112,8 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
     private Optional<Alert> alertIfIncomplete(Instant started) {
         List<String> missing = directory.outcome(started).missing();
         if (missing.isEmpty()) return Optional.empty();
-        return Optional.of(new Alert(
-                "backup",
-                "the backup " + directory.file(started) + " is incomplete: " + missing.getFirst()
-                        + (missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more"),
-                "see the log for a full list of what was not backed up. Fix the"
-                        + " cause, then create a new backup with: carrel backup FILE"));
+        String more = missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more";
+        return Optional.of(INCOMPLETE.with("file", directory.file(started), "missing", missing.getFirst() + more));
     }
 
     @Override

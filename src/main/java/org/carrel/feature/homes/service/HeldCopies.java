@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.base.PeriodicTask;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.OtherNode;
@@ -25,6 +26,11 @@ import org.slf4j.LoggerFactory;
 /// If the user has no home directory, the former one is reinstated. Otherwise, the files that differ go into a folder
 /// in the current home directory. Only the user knows which version of a file is correct.
 final class HeldCopies {
+    private static final AlertType NOT_RETURNED = AlertType.warning(
+            "files.return-failed",
+            "could not return the files of {users} that are set aside on {node}: {cause}",
+            "Carrel will retry. The files are in `.aside.USER.TIME`, next to the home directories on {node}");
+
     private static final Logger log = LoggerFactory.getLogger(HeldCopies.class);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(10);
     /// If returning a user's files keeps failing for this long, administrators are alerted. Brief failures are
@@ -140,12 +146,7 @@ final class HeldCopies {
                     failing.merge(recipient, new Failing(now, now), (first, _) -> new Failing(first.since(), now));
             if (now.isBefore(state.since().plus(REPORT_AFTER))) return;
             failures.put(
-                    recipient,
-                    new HomeProblems.Problem(
-                            "could not return the files of ",
-                            " that are set aside on " + parts.me() + ": " + failed.getMessage(),
-                            "Carrel will retry. The files are in `.aside.USER.TIME`, next to the home directories on "
-                                    + parts.me()));
+                    recipient, HomeProblems.Problem.of(NOT_RETURNED, "node", parts.me(), "cause", failed.getMessage()));
         }
     }
 

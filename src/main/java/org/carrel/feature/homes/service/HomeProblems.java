@@ -9,9 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.domain.user.Owner;
+import org.jspecify.annotations.Nullable;
 
 /// Problems with users' homes, at most one for each user. Users with the same problem are reported together.
 final class HomeProblems {
@@ -19,8 +22,18 @@ final class HomeProblems {
 
     private final Map<Owner, Problem> problems = new ConcurrentHashMap<>();
 
-    /// A problem whose message consists of `before`, the affected users' names and `after`.
-    record Problem(String before, String after, String next) {}
+    /// An alert that lacks only the value of its placeholder `{users}`.
+    record Problem(AlertType type, List<String> namesAndValues) {
+        static Problem of(AlertType type, @Nullable Object... namesAndValues) {
+            return new Problem(
+                    type, Stream.of(namesAndValues).map(String::valueOf).toList());
+        }
+
+        private Alert about(String users) {
+            return type.with(Stream.concat(namesAndValues.stream(), Stream.of("users", users))
+                    .toArray());
+        }
+    }
 
     /// @return whether the user had no problem before
     boolean put(Owner user, Problem problem) {
@@ -48,12 +61,7 @@ final class HomeProblems {
         problems.forEach((user, problem) ->
                 users.computeIfAbsent(problem, _ -> new ArrayList<>()).add(user));
         return users.entrySet().stream()
-                .map(each -> new Alert(
-                        "files",
-                        each.getKey().before()
-                                + formatUsers(each.getValue())
-                                + each.getKey().after(),
-                        each.getKey().next()))
+                .map(each -> each.getKey().about(formatUsers(each.getValue())))
                 .sorted(Comparator.comparing(Alert::what))
                 .limit(AlertSource.MAX_ALERTS)
                 .toList();

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.PeriodicTask;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
@@ -41,6 +42,11 @@ import org.slf4j.LoggerFactory;
 /// Each round compares the disk with the current accounts. A node therefore also notices users who were removed while
 /// it was off.
 public final class HomeReconciler implements AlertSource, AutoCloseable {
+    private static final AlertType FAILED = AlertType.error(
+            "files.label-failed",
+            "could not label or set aside the files of {users} on {node}: {cause}",
+            "Carrel will retry. Check the disk that stores the home directories");
+
     private static final Logger log = LoggerFactory.getLogger(HomeReconciler.class);
     /// How long to wait for other nodes to send an unknown account that a directory's label names. After this time,
     /// the account counts as removed. Unknown accounts can appear when an old backup is restored.
@@ -181,10 +187,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
     }
 
     private Problem problem(IOException failure) {
-        return new Problem(
-                "could not label or set aside the files of ",
-                " on " + parts.me() + ": " + failure.getMessage(),
-                "Carrel will retry. Check the disk that stores the home directories");
+        return Problem.of(FAILED, "node", parts.me(), "cause", failure.getMessage());
     }
 
     @Override

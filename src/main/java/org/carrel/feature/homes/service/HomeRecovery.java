@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.StoredCopy;
@@ -30,6 +31,27 @@ import org.slf4j.LoggerFactory;
 /// Compares this node's homes with their replicas, and recovers a missing or outdated home from a replica. `HomeCheck`
 /// makes the decision. Only the `Replicator`'s thread checks homes.
 final class HomeRecovery {
+    private static final AlertType RECOVERED = AlertType.warning(
+            "files.recovered",
+            "the files of {users} were missing or outdated on {node}, and"
+                    + " were recovered from the replica on {holder}",
+            "This is expected if you replaced the disk of {node} or restored it from a backup."
+                    + " Otherwise, check the disk. This notice disappears after a day");
+    private static final AlertType FAILED = AlertType.error(
+            "files.recovery-failed",
+            "the files of {users} are missing or outdated on {node}, and could not be"
+                    + " recovered from the replica on {holder}: {cause}",
+            "Carrel will retry. If {holder} runs an earlier version of Carrel, upgrade that node");
+    private static final AlertType WAITING = AlertType.error(
+            "files.recovery-waiting",
+            "the files of {users} are missing on {node}, and a node that may have their replica is not responding",
+            "Start the nodes that are not responding. To continue with an empty home directory"
+                    + " instead, run `carrel home move USER NODE --without-files`");
+    private static final AlertType LOST = AlertType.error(
+            "files.lost",
+            "the files of {users} are missing on {node} and have no replica",
+            "Restore the files from a backup. Otherwise, the next session starts with an empty home directory");
+
     private static final Logger log = LoggerFactory.getLogger(HomeRecovery.class);
     /// How long the notice about a recovery is shown to administrators.
     private static final Duration NOTICE_TIME = Duration.ofDays(1);
@@ -137,34 +159,18 @@ final class HomeRecovery {
     }
 
     private Problem recovered(NodeName holder) {
-        return new Problem(
-                "the files of ",
-                " were missing or outdated on " + homes.me() + ", and were recovered from the replica on " + holder,
-                "This is expected if you replaced the disk of " + homes.me()
-                        + " or restored it from a backup. Otherwise, check the disk."
-                        + " This notice disappears after a day");
+        return Problem.of(RECOVERED, "node", homes.me(), "holder", holder);
     }
 
     private Problem failed(NodeName holder, String reason) {
-        return new Problem(
-                "the files of ",
-                " are missing or outdated on " + homes.me() + ", and could not be recovered from the replica on "
-                        + holder + ": " + reason,
-                "Carrel will retry. If " + holder + " runs an earlier version of Carrel, upgrade that node");
+        return Problem.of(FAILED, "node", homes.me(), "holder", holder, "cause", reason);
     }
 
     private Problem waiting() {
-        return new Problem(
-                "the files of ",
-                " are missing on " + homes.me() + ", and a node that may have their replica is not responding",
-                "Start the nodes that are not responding. To continue with an empty home directory instead, run"
-                        + " `carrel home move USER NODE --without-files`");
+        return Problem.of(WAITING, "node", homes.me());
     }
 
     private Problem lost() {
-        return new Problem(
-                "the files of ",
-                " are missing on " + homes.me() + " and have no replica",
-                "Restore the files from a backup. Otherwise, the next session starts with an empty home directory");
+        return Problem.of(LOST, "node", homes.me());
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.PeriodicTask;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.OtherNode;
@@ -36,6 +37,14 @@ import org.slf4j.LoggerFactory;
 /// Receives replicas of home directories from other nodes. If a home directory is lost or unreachable, this class makes
 /// its replica the new home directory.
 public final class LocalReplicaService implements ReplicaService, AutoCloseable {
+    private static final AlertType DIFFERED = AlertType.warning(
+                    "files.differed",
+                    "the files of {users} differed between {from} and {node}. The files from"
+                            + " {from} are now in a folder in the home directory on {node}",
+                    "Ask the users to check the folder whose name starts with \"from"
+                            + " {from}\". This notice disappears after three days")
+            .per("from");
+
     /// How often a replica is verified by comparing the contents of all files. A verification reads the whole
     /// directory on both nodes.
     static final Duration VERIFY_EVERY = Duration.ofDays(7);
@@ -331,13 +340,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         for (Returned folder : returned())
             if (folder.at().plus(NOTICE_TIME).isAfter(time.instant()))
                 notices.put(
-                        folder.user(),
-                        new HomeProblems.Problem(
-                                "the files of ",
-                                " differed between " + folder.from() + " and " + homes.me() + ". The files from "
-                                        + folder.from() + " are now in a folder in the home directory on " + homes.me(),
-                                "Ask the users to check the folder whose name starts with \"from " + folder.from()
-                                        + "\". This notice disappears after three days"));
+                        folder.user(), HomeProblems.Problem.of(DIFFERED, "node", homes.me(), "from", folder.from()));
         return notices.alerts();
     }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.BulkInputStream;
 import org.carrel.base.BytePipe;
 import org.carrel.base.PeriodicTask;
@@ -35,6 +36,11 @@ import org.slf4j.LoggerFactory;
 /// The copy's label has no lineage, so the copy never counts as newer than the home. No thread runs until a home is
 /// used.
 public final class LocalSnapshots implements AlertSource, AutoCloseable {
+    private static final AlertType FAILED = AlertType.warning(
+            "files.snapshot-failed",
+            "could not save earlier versions of the files of {users} on {node}: {cause}",
+            "Carrel will retry. Free some disk space, or change the settings in homes.replicas");
+
     private static final Logger log = LoggerFactory.getLogger(LocalSnapshots.class);
     private static final Duration PRUNE_INTERVAL = Duration.ofHours(1);
 
@@ -116,10 +122,7 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
                 log.warn("could not take a snapshot of a home directory user={} cause={}", user, failed.toString());
                 failures.put(
                         user,
-                        new HomeProblems.Problem(
-                                "could not save earlier versions of the files of ",
-                                " on " + parts.homes().me() + ": " + failed.getMessage(),
-                                "Carrel will retry. Free some disk space, or change the settings in homes.replicas"));
+                        HomeProblems.Problem.of(FAILED, "node", parts.homes().me(), "cause", failed.getMessage()));
             } finally {
                 stored.unlock(user);
             }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -20,6 +21,13 @@ import org.carrel.feature.homes.service.ReplicaService.Inventory;
 /// Collects other nodes' alerts about home directories. The alerts arise on the agents that store the directories, but
 /// administrators read them on a gateway.
 public record OtherNodesHomeProblems(HomeRegistry registry, Views views, Nodes nodes) implements AlertSource {
+    private static final AlertType UNREACHABLE = AlertType.error(
+                    "files.unreachable",
+                    "the files of {users} are on {node}, which is not responding, and no other node has a replica",
+                    "Start {node} again. If its disk is lost, restore the node from a backup")
+            .per("node")
+            .clusterWide();
+
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @Override
@@ -30,7 +38,7 @@ public record OtherNodesHomeProblems(HomeRegistry registry, Views views, Nodes n
             Map<NodeName, Inventory> responses = ClusterReplicas.inventories(nodes, view, TIMEOUT);
             List<Alert> all = new ArrayList<>(unreachableWithoutReplica(view, responses));
             responses.forEach((node, kept) -> {
-                if (!node.equals(registry.me())) all.addAll(kept.problems());
+                if (!node.equals(registry.me())) kept.problems().forEach(it -> all.add(it.reportedBy(node)));
             });
             return all.stream().distinct().limit(MAX_ALERTS).toList();
         } catch (InterruptedException closing) {
@@ -54,13 +62,7 @@ public record OtherNodesHomeProblems(HomeRegistry registry, Views views, Nodes n
         HomeProblems problems = new HomeProblems();
         registry.all().entries().forEach((user, home) -> {
             if (user.hasPersistentHome() && unreachable.contains(home.node()) && !replicated.contains(user))
-                problems.put(
-                        user,
-                        new HomeProblems.Problem(
-                                "the files of ",
-                                " are on " + home.node() + ", which is not responding, and no other node has a replica",
-                                "Start " + home.node()
-                                        + " again. If its disk is lost, restore the node from a backup"));
+                problems.put(user, HomeProblems.Problem.of(UNREACHABLE, "node", home.node()));
         });
         return problems.alerts();
     }

@@ -3,9 +3,12 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
+import org.carrel.base.Message;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.machine.NodeName;
@@ -17,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Defines the JSON messages about replicas of home directories.
 @RequiredFields
 public final class ReplicaMessages {
+    private static final AlertType FROM_EARLIER_VERSION = AlertType.warning("files.other", "{what}", "{next}");
+
     private ReplicaMessages() {}
 
     /// @param label the label in the format of `HomeLabel.text`, or null if an earlier version sent the message
@@ -67,9 +72,7 @@ public final class ReplicaMessages {
                     kept.restored().stream().map(Replica::of).toList(),
                     kept.returned().stream().map(Returned::of).toList(),
                     kept.full().orElse(null),
-                    kept.problems().stream()
-                            .map(one -> new Problem(one.what(), one.next()))
-                            .toList());
+                    kept.problems().stream().map(Problem::of).toList());
         }
 
         ReplicaService.Inventory kept() {
@@ -84,12 +87,37 @@ public final class ReplicaMessages {
                             ? List.of()
                             : problems.stream()
                                     .limit(AlertSource.MAX_ALERTS)
-                                    .map(one -> new Alert("files", one.what(), one.next()))
+                                    .map(Problem::alert)
                                     .toList());
         }
     }
 
-    record Problem(String what, String next) {}
+    /// @param details null if an earlier version sent the message
+    record Problem(String what, String next, @Nullable Details details) {
+        record Details(String key, Map<String, String> values, String severity, String subject, boolean clusterWide) {}
+
+        static Problem of(Alert alert) {
+            return new Problem(
+                    alert.what(),
+                    alert.next(),
+                    new Details(
+                            alert.key(),
+                            alert.message().values(),
+                            alert.severity().word(),
+                            alert.subject(),
+                            alert.isClusterWide()));
+        }
+
+        Alert alert() {
+            if (details == null) return FROM_EARLIER_VERSION.with("what", what, "next", next);
+            return new Alert(
+                    new Message(details.key(), details.values(), what),
+                    next,
+                    Alert.Severity.of(details.severity()),
+                    details.subject(),
+                    details.clusterWide());
+        }
+    }
 
     private static HomeLabel labelOf(@Nullable String text) {
         return text == null ? HomeLabel.NONE : HomeLabel.parse(text);

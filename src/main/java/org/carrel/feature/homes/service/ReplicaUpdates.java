@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.Nodes;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.Lineage;
@@ -38,6 +39,25 @@ import org.slf4j.LoggerFactory;
 /// * daily while it is unused
 /// * whenever it has no replica
 final class ReplicaUpdates implements AutoCloseable {
+    private static final AlertType NO_REPLICA = AlertType.error(
+            "files.no-replica",
+            "the files of {users} on {node} have no replica on any node that is responding",
+            "Check that the other nodes are running. To see the state of the replicas, run the command `carrel home`");
+    private static final AlertType INCOMPLETE = AlertType.warning(
+            "files.replica-incomplete",
+            "the replica of the files of {users} is incomplete, because some files on {node} cannot be read",
+            "Check the permissions of the files and the disk. To see the state of"
+                    + " the replicas, run the command `carrel home`");
+    private static final AlertType UNVERIFIED = AlertType.warning(
+            "files.replica-unverified",
+            "the replica of the files of {users} on {node} has not been verified for more than two weeks",
+            "Look for failed transfers in the log of {node}");
+    private static final AlertType FAILED = AlertType.error(
+            "files.replica-failed",
+            "could not replicate the files of {users} to a second node: {cause}",
+            "Carrel will retry. Check the disks and logs of {node} and of the other nodes. To"
+                    + " see the state of the replicas, run the command `carrel home`");
+
     private static final Logger log = LoggerFactory.getLogger(ReplicaUpdates.class);
     private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
     private static final Duration SHORT_TRANSFER = Duration.ofSeconds(30);
@@ -203,40 +223,25 @@ final class ReplicaUpdates implements AutoCloseable {
     }
 
     private Optional<Problem> problemWith(Owner user, Map<NodeName, Replica> replicas, Instant now) {
-        String next = "To see the state of the replicas, run the command `carrel home`";
         Optional<Replica> newest = replicas.values().stream().max(Comparator.comparing(Replica::at));
         if (newest.isEmpty()) {
             Instant since = unprotectedSince.computeIfAbsent(user, _ -> now);
             if (failures.has(user) || now.isBefore(since.plus(UNPROTECTED_TIME))) return Optional.empty();
-            return Optional.of(new Problem(
-                    "the files of ",
-                    " on " + homes.me() + " have no replica on any node that is responding",
-                    "Check that the other nodes are running. " + next));
+            return Optional.of(Problem.of(NO_REPLICA, "node", homes.me()));
         }
         unprotectedSince.remove(user);
-        if (!newest.get().missing().isEmpty())
-            return Optional.of(new Problem(
-                    "the replica of the files of ",
-                    " is incomplete, because some files on " + homes.me() + " cannot be read",
-                    "Check the permissions of the files and the disk. " + next));
+        if (!newest.get().missing().isEmpty()) return Optional.of(Problem.of(INCOMPLETE, "node", homes.me()));
         return newest.get()
                 .label()
                 .transfer()
                 .filter(last -> last.verified()
                         .plus(LocalReplicaService.VERIFY_EVERY.multipliedBy(2))
                         .isBefore(last.at()))
-                .map(_ -> new Problem(
-                        "the replica of the files of ",
-                        " on " + homes.me() + " has not been verified for more than two weeks",
-                        "Look for failed transfers in the log of " + homes.me()));
+                .map(_ -> Problem.of(UNVERIFIED, "node", homes.me()));
     }
 
     private Problem failure(String reason) {
-        return new Problem(
-                "could not replicate the files of ",
-                " to a second node: " + reason,
-                "Carrel will retry. Check the disks and logs of " + homes.me() + " and of the other nodes. To see"
-                        + " the state of the replicas, run the command `carrel home`");
+        return Problem.of(FAILED, "node", homes.me(), "cause", reason);
     }
 
     TransferQueue queue() {

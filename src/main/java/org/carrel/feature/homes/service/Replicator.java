@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.PeriodicTask;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
@@ -41,6 +42,11 @@ import org.slf4j.LoggerFactory;
 /// * Compare each home directory with its replicas (`HomeRecovery`).
 /// * Update the replicas that are due, if their home directory passed the check (`ReplicaUpdates`).
 public final class Replicator implements AlertSource, AutoCloseable {
+    private static final AlertType UNAVAILABLE = AlertType.error(
+            "files.replication-unavailable",
+            "home directories are not being replicated from {node} to a second node",
+            "{cause}");
+
     private static final Logger log = LoggerFactory.getLogger(Replicator.class);
     private static final Duration MAX_ROUND_INTERVAL = Duration.ofSeconds(15);
     /// While sessions are starting, new home directories wait up to this long for their first replica. A course can
@@ -227,10 +233,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
     public List<Alert> activeAlerts() {
         Optional<String> problem = files.transferProblem();
         if (problem.isPresent() && !hasNoPartner(views.current()))
-            return List.of(new Alert(
-                    "files",
-                    "home directories are not being replicated from " + homes.me() + " to a second node",
-                    problem.get()));
+            return List.of(UNAVAILABLE.with("node", homes.me(), "cause", problem.get()));
         return Stream.of(recovery.alerts(), updates.alerts(), localReplicas.returnedFiles())
                 .flatMap(List::stream)
                 .toList();

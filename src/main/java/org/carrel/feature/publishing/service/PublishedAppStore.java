@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -33,6 +34,15 @@ import org.carrel.feature.publishing.model.Variables;
 /// The records of published apps in the replicated store. Only gateways write the records. Agents read them in full: an
 /// agent needs an app's variables to run the app, and its permissions to admit users.
 public final class PublishedAppStore implements AlertSource {
+    private static final AlertType NAME_CONFLICT = AlertType.warning(
+                    "published.name-conflict",
+                    "two apps were published under the same name, {name}, while the nodes could not reach each"
+                            + " other. The app that {publisher} published has moved to /app/{app}",
+                    "tell the app's owners about the new address. This message"
+                            + " disappears when the app is published again or deleted")
+            .per("app")
+            .clusterWide();
+
     /// The maximum number of records, including those of deleted apps.
     static final int MAX_RECORDS = 50_000;
 
@@ -245,12 +255,7 @@ public final class PublishedAppStore implements AlertSource {
     private Optional<Alert> addressConflict(AppRecord app) {
         AppAddress address = app.labels().address().value();
         return address.movedFrom()
-                .map(lost -> new Alert(
-                        "published",
-                        "two apps were published under the same name, " + lost
-                                + ", while the nodes could not reach each other. The app that "
-                                + app.view(names).publisher() + " published has moved to /app/" + address.id(),
-                        "tell the app's owners about the new address. This message"
-                                + " disappears when the app is published again or deleted"));
+                .map(lost -> NAME_CONFLICT.with(
+                        "name", lost, "publisher", app.view(names).publisher(), "app", address.id()));
     }
 }

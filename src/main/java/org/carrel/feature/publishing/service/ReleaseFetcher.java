@@ -20,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.Threads;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.domain.Digest;
@@ -37,6 +38,18 @@ import org.slf4j.LoggerFactory;
 /// Also unpacks the versions that users are likely to start. Failed downloads are retried. A node with an engine
 /// downloads nothing.
 public final class ReleaseFetcher implements AlertSource, AutoCloseable {
+    private static final AlertType APP_UNAVAILABLE = AlertType.warning(
+                    "source.app-unavailable",
+                    "the published app {app} cannot run on this node: {cause}",
+                    "the app still runs on nodes that meet its requirements; this node retries automatically")
+            .per("app")
+            .clusterWide();
+    private static final AlertType ENVIRONMENT_UNAVAILABLE = AlertType.warning(
+                    "source.environment-unavailable",
+                    "an app's environment cannot be used on this node: {cause}",
+                    "the app still runs on nodes that meet its requirements; this node retries automatically")
+            .clusterWide();
+
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
     private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
     private static final Logger log = LoggerFactory.getLogger(ReleaseFetcher.class);
@@ -251,18 +264,10 @@ public final class ReleaseFetcher implements AlertSource, AutoCloseable {
 
     @Override
     public List<Alert> activeAlerts() {
-        Stream<String> apps = new TreeMap<>(unavailableApps)
-                .entrySet().stream()
-                        .map(it -> "the published app " + it.getKey() + " cannot run on this node: " + it.getValue());
-        Stream<String> environments =
-                environmentProblems.stream().map(it -> "an app's environment cannot be used on this node: " + it);
-        return Stream.concat(apps, environments)
-                .limit(MAX_ALERTS)
-                .map(it -> new Alert(
-                        "source",
-                        it,
-                        "the app still runs on nodes that meet its requirements; this node retries automatically"))
-                .toList();
+        Stream<Alert> apps = new TreeMap<>(unavailableApps)
+                .entrySet().stream().map(it -> APP_UNAVAILABLE.with("app", it.getKey(), "cause", it.getValue()));
+        Stream<Alert> environments = environmentProblems.stream().map(it -> ENVIRONMENT_UNAVAILABLE.with("cause", it));
+        return Stream.concat(apps, environments).limit(MAX_ALERTS).toList();
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.Cadence;
 import org.carrel.base.Threads;
 import org.carrel.cli.Formatting;
@@ -36,6 +37,13 @@ import org.slf4j.LoggerFactory;
 /// Measures the home directories that this node's sessions use, and stops sessions that keep writing beyond a quota.
 /// One thread makes all decisions, and the measurements run beside it.
 public final class DiskMonitor implements AlertSource, AutoCloseable {
+    private static final AlertType UNMEASURED = AlertType.warning(
+                    "disk.home-unmeasured",
+                    "could not measure the home directory of {user}: {cause}",
+                    "check the directory; files that cannot be measured do not count toward the quota")
+            .per("user")
+            .clusterWide();
+
     private static final Logger log = LoggerFactory.getLogger(DiskMonitor.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int MAX_MEASUREMENTS = 4;
@@ -127,10 +135,7 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
     }
 
     private void alert(UserId user, String cause) {
-        Alert alert = new Alert(
-                "disk",
-                "could not measure the home directory of " + user + ": " + cause,
-                "check the directory; files that cannot be measured do not count toward the quota");
+        Alert alert = UNMEASURED.with("user", user, "cause", cause);
         if (alerts.put(user, alert) == null)
             log.warn("could not measure a home directory user={} cause={}", user, cause);
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.Threads;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
@@ -34,6 +35,17 @@ import org.slf4j.LoggerFactory;
 ///
 /// After an archive, a directory that may contain other work is kept and reported.
 public final class FileEraser implements AlertSource, AutoCloseable {
+    private static final AlertType NOT_ARCHIVED = AlertType.warning(
+                    "files.not-archived",
+                    "kept files of the removed user {user} on {node}, because they may contain work that is in no archive",
+                    "Archive the directory `.aside.{user}.{time}`, which is next to the"
+                            + " home directories on {node}, and then delete it")
+            .per("user");
+    private static final AlertType FAILED = AlertType.warning(
+            "files.erase-failed",
+            "could not delete the files of a removed user on {node}: {cause}",
+            "Carrel will retry. Check the disk that stores the home directories");
+
     private static final Logger log = LoggerFactory.getLogger(FileEraser.class);
 
     /// The accounts whose files are deleted without an archive. The key is the account ID, and the value is always
@@ -175,20 +187,12 @@ public final class FileEraser implements AlertSource, AutoCloseable {
     }
 
     private Alert notArchived(StoredCopy copy) {
-        return new Alert(
-                "files",
-                "kept files of the removed user " + copy.user() + " on " + node
-                        + ", because they may contain work that is in no archive",
-                "Archive the directory `.aside." + copy.user() + "." + copy.time()
-                        + "`, which is next to the home directories on " + node + ", and then delete it");
+        return NOT_ARCHIVED.with("user", copy.user(), "node", node, "time", copy.time());
     }
 
     private Alert alert(IOException failed) {
         log.warn("could not delete the files of a removed user cause={}", failed.toString());
-        return new Alert(
-                "files",
-                "could not delete the files of a removed user on " + node + ": " + failed.getMessage(),
-                "Carrel will retry. Check the disk that stores the home directories");
+        return FAILED.with("node", node, "cause", failed.getMessage());
     }
 
     @Override
