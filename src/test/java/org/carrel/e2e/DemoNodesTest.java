@@ -90,7 +90,11 @@ class DemoNodesTest {
         for (String node : List.of("n1", "n2", "n3")) {
             Path log = carrel.state().resolve("demo/" + node + "/output");
             assertThat(carrel.outputText()).contains(log.toString());
-            assertThat(Files.readString(log)).contains(" INFO ").doesNotContain(" WARN ", " ERROR ");
+            assertThat(Files.readAllLines(log))
+                    .as("the log of " + node)
+                    .anyMatch(line -> line.contains(" INFO "))
+                    .filteredOn(line -> line.contains(" WARN ") || line.contains(" ERROR "))
+                    .isEmpty();
         }
     }
 

@@ -5,16 +5,18 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
-/// Downgrades Pekko's warning about a delayed heartbeat to INFO while this process starts. Delays are normal during
+/// Downgrades Pekko's warnings about delayed heartbeats to INFO while this process starts. Delays are normal during
 /// startup, because Pekko's only thread is busy loading classes and making the first TLS handshakes. After startup, a
-/// delay indicates overload and stays a warning.
+/// delay indicates overload and stays a warning. `ReachabilityLog` always warns about a node that is really down.
 final class StartupHeartbeatLogFilter extends TurboFilter {
     static final Duration STARTUP = Duration.ofMinutes(2);
-    private static final String DELAYED = "Scheduled sending of heartbeat was delayed";
+    private static final List<String> SIGNS_OF_DELAY =
+            List.of("Scheduled sending of heartbeat was delayed", "Connect timeout of", "Marking node as UNREACHABLE");
 
     private final LongSupplier nanos;
     private final long started;
@@ -33,9 +35,10 @@ final class StartupHeartbeatLogFilter extends TurboFilter {
             @Nullable String format,
             Object @Nullable [] values,
             @Nullable Throwable thrown) {
-        if (level != Level.WARN || format == null || !format.contains(DELAYED)) return FilterReply.NEUTRAL;
+        if (level != Level.WARN || format == null || SIGNS_OF_DELAY.stream().noneMatch(format::contains))
+            return FilterReply.NEUTRAL;
         if (nanos.getAsLong() - started >= STARTUP.toNanos()) return FilterReply.NEUTRAL;
-        logger.info("a cluster heartbeat was sent late while this node was starting");
+        logger.info("a cluster heartbeat was late while this node was starting cause=\"{}\"", format);
         return FilterReply.DENY;
     }
 }

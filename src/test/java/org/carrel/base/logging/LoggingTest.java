@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LoggingTest {
     private final LoggerContext context = new LoggerContext();
@@ -101,18 +102,24 @@ class LoggingTest {
         assertThat(shown.toString(StandardCharsets.UTF_8)).contains("loud").doesNotContain("quiet");
     }
 
-    @Test
-    void a_delayed_heartbeat_is_a_warning_only_after_startup() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Cluster Node - Scheduled sending of heartbeat was delayed.",
+                "Upstream failed, cause: Connect timeout of Some(3000 milliseconds) expired",
+                "Cluster Node - Marking node as UNREACHABLE"
+            })
+    void a_delayed_heartbeat_is_a_warning_only_after_startup(String message) {
         AtomicLong now = new AtomicLong();
         context.addTurboFilter(new StartupHeartbeatLogFilter(now::get));
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         var pekko = context.getLogger("org.apache.pekko.cluster.ClusterHeartbeat");
         pekko.addAppender(logged);
-        pekko.warn("Cluster Node - Scheduled sending of heartbeat was delayed.");
+        pekko.warn(message);
         pekko.warn("another problem");
         now.set(StartupHeartbeatLogFilter.STARTUP.toNanos());
-        pekko.warn("Cluster Node - Scheduled sending of heartbeat was delayed.");
+        pekko.warn(message);
         assertThat(logged.list).extracting(ILoggingEvent::getLevel).containsExactly(Level.INFO, Level.WARN, Level.WARN);
     }
 
