@@ -81,6 +81,19 @@ def send_pip_to_home():  # type: () -> None
     setattr(os, "access", access_for_pip)
 
 
+def warn_about_conda_install():  # type: () -> None
+    """conda cannot add packages to an environment without writing to it."""
+    arguments = getattr(sys, "argv", [""])
+    if os.path.basename(arguments[0]) not in ("conda", "mamba") or arguments[1:2] != ["install"]:
+        return
+    named = [value for flag, value in zip(arguments, arguments[1:]) if flag in ("-n", "--name", "-p", "--prefix")]
+    if (named + [os.environ.get("CONDA_PREFIX", "base")])[0] in ("base", sys.prefix):
+        sys.stderr.write(
+            "Carrel: this environment is outside your home, so your next session may not have these packages."
+            " To keep them, use `pip install`, or `conda create --name NAME PACKAGE...`.\n"
+        )
+
+
 def order_packages():  # type: () -> None
     is_virtual = sys.prefix != sys.base_prefix
     if is_virtual and is_in_home():
@@ -90,6 +103,7 @@ def order_packages():  # type: () -> None
     if is_writable_python_of_app():
         may_extend = True
         send_pip_to_home()
+        warn_about_conda_install()
     personal = personal_paths() if may_extend or not is_isolated else []
     environment = environment_paths()
     if is_shared_jupyter_server():

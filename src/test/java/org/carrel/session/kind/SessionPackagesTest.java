@@ -176,8 +176,11 @@ class SessionPackagesTest {
     own-conda/bin/python -m pip install *.whl
     python -m pip install --target target *.whl
     python -m pip install *.whl
+    touch conda
+    for name in base mine; do python conda install -n $name tides 2>&1 | sed "s/.*next session.*/warned: $name/"; done
     find .. -name tides.py | cut -d / -f 2,3
     """, Map.of("PATH", directory + "/conda/bin:/usr/bin:/bin")))
-                .containsExactlyInAnyOrder("home/.local", "home/own-venv", "home/own-conda", "home/target");
+                .containsExactlyInAnyOrder(
+                        "home/.local", "home/own-venv", "home/own-conda", "home/target", "warned: base");
     }
 }
