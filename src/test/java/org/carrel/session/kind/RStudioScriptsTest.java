@@ -78,6 +78,29 @@ class RStudioScriptsTest {
         assertThesisCanBeLoaded();
     }
 
+    @Test
+    void an_attached_server_keeps_only_the_workspaces_that_r_did_not_restore() throws Exception {
+        Path log = Files.createDirectory(home.resolve("log")).resolve("rsession-ada.log");
+        Files.writeString(saved.resolve("environment"), "first");
+        attachedSession("", log, "not loaded");
+        attachedSession("LOGGED FROM: void reportDeferredDeserializationError()", log, "a larger one");
+        attachedSession("", log, "skipped by Safe Mode");
+        attachedSession("", log, "empty");
+        attachedSession("", log, "empty");
+
+        assertThat(home.resolve("replaced-workspaces").toFile().listFiles())
+                .extracting(file -> Files.readString(file.toPath()))
+                .containsExactlyInAnyOrder("not loaded", "skipped by Safe Mode");
+    }
+
+    private void attachedSession(String logged, Path log, String objects) throws Exception {
+        output(start("sh", WorkspaceScript.NAME, "protect", home.toString()));
+        Files.writeString(log, logged + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.delete(saved.resolve("environment"));
+        Files.writeString(saved.resolve("environment"), objects);
+        assertThat(report()).contains("was saved");
+    }
+
     private void assertThesisCanBeLoaded() throws Exception {
         String advice = session(RESTORE, INITIALIZE);
         assertThat(advice).contains("did not restore");
