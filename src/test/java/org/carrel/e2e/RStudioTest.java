@@ -1,6 +1,7 @@
 package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Browser;
@@ -310,6 +311,33 @@ class RStudioTest {
             return polls;
         }
         return polls;
+    }
+
+    @Test
+    void a_workspace_that_r_cannot_load_is_kept() throws Exception {
+        assumeTrue(RStudioServerDouble.isReal(), "RStudioScriptsTest covers this without RStudio");
+        Path state = directory.resolve("carrel-t-admin/.local/share/rstudio");
+        workAndStop("thesis <- 1");
+        try (Stream<Path> files = Files.walk(state)) {
+            Files.writeString(
+                    files.filter(path -> path.endsWith("suspended-session-data/environment"))
+                            .findFirst()
+                            .orElseThrow(),
+                    "unreadable");
+        }
+        workAndStop("other <- 2");
+        assertThat(state.resolve("replaced-workspaces").toFile().listFiles())
+                .anySatisfy(file -> assertThat(file).hasContent("unreadable"));
+    }
+
+    private void workAndStop(String command) throws Exception {
+        RunningCarrel gateway = nodes.getFirst();
+        RStudioSessionClient client =
+                RStudioSessionClient.of(gateway, "admin", gateway.start("admin", "rstudio", "default"));
+        client.page().initialize();
+        client.page().type(command);
+        client.page().value("1");
+        client.stop();
     }
 
     @Test
