@@ -7,6 +7,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
 import org.carrel.base.audit.AuditLog;
 import org.carrel.cluster.legacy.LegacyBridge;
+import org.carrel.cluster.store.Conflicts;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.NodeIdentity;
@@ -50,6 +51,7 @@ public final class NodeContext {
         this.closer = closer;
         audit = closer.add(AuditLog.open(StateDirectory.AUDIT.in(settings), time));
         store = closer.add(ReplicatedStore.open(StateDirectory.STORE.in(settings), time));
+        extensions.provide(AlertSource.class, Conflicts.watch(store));
         legacy = closer.add(new LegacyBridge(settings.stateDirectory()));
         users = new UserServices(
                 settings, store, legacy, launchers.passwordProviders(), clusterKey, audit, time, closer);

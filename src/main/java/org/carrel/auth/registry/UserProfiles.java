@@ -2,9 +2,11 @@ package org.carrel.auth.registry;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Map;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Author;
@@ -44,7 +46,7 @@ public final class UserProfiles {
 
     /// @param erased whether the profile was erased. This is permanent, so that a concurrent import cannot restore
     ///     the details of a removed user
-    record Stored(Latest<UserProfile> profile, Latest<Instant> invitationMailed, boolean erased) {
+    record Stored(Latest<UserProfile> profile, Latest<Instant> invitationMailed, boolean erased) implements Edited {
         static final Stored NONE = new Stored(Latest.initial(UserProfile.NONE), Latest.initial(Instant.EPOCH), false);
         static final Stored ERASED = new Stored(NONE.profile, NONE.invitationMailed, true);
 
@@ -63,6 +65,11 @@ public final class UserProfiles {
 
         Stored mailedAt(Instant time, String by) {
             return new Stored(profile, invitationMailed.set(time, by), erased);
+        }
+
+        @Override
+        public Map<String, Latest<?>> editedFields() {
+            return erased ? Map.of() : Map.of("profile", profile);
         }
     }
 

@@ -29,6 +29,7 @@ import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.NameHistory;
@@ -94,9 +95,14 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     /// @param account the account, or empty if the user is not allowed to sign in
     private record Entry(RegisteredUser user, Optional<Account> account) {}
 
-    record HandOver(Latest<AccountId> heir) {
+    record HandOver(Latest<AccountId> heir) implements Edited {
         HandOver merged(HandOver other) {
             return new HandOver(heir.merged(other.heir));
+        }
+
+        @Override
+        public Map<String, Latest<?>> editedFields() {
+            return Map.of("hand-over", heir);
         }
     }
 
@@ -275,6 +281,10 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
 
     String writer() {
         return users.writer();
+    }
+
+    Instant now() {
+        return clock.instant();
     }
 
     /// Applies a change even if the disk is full, and waits until every responding node has received it.

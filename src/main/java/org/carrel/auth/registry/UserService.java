@@ -119,7 +119,7 @@ public final class UserService {
                         + " users has been reached; removed users count toward this limit");
             Administered initial = Administered.NEW
                     .withGroups(groups, registry.writer())
-                    .withPassword(password.map(PasswordHash::text).orElse(""), registry.writer());
+                    .withPassword(password.map(PasswordHash::text).orElse(""), registry.now(), registry.writer());
             RegisteredUser after = account.get().with(initial);
             if (registry.replace(before, after)) return new Outcome.Done(after);
         }
@@ -170,7 +170,7 @@ public final class UserService {
         if (user.filter(it -> !mayHavePassword(it)).isPresent())
             return new Outcome.Refused(name + " signs in through the identity provider "
                     + user.get().subject().get().provider() + "; change the password there");
-        return change(name, it -> it.withPassword(password.text(), registry.writer()));
+        return change(name, it -> it.withPassword(password.text(), registry.now(), registry.writer()));
     }
 
     /// Sets the password of an invited user, unless the account has changed since the caller read it.
@@ -179,7 +179,8 @@ public final class UserService {
         return user.isInvited()
                 && registry.replace(
                         Optional.of(user),
-                        user.with(user.administered().withPassword(password.text(), registry.writer())));
+                        user.with(
+                                user.administered().withPassword(password.text(), registry.now(), registry.writer())));
     }
 
     /// Adds the user to one group, unless the user already has the maximum number of groups.

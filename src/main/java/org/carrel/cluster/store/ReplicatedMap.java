@@ -14,6 +14,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.carrel.base.Alert;
 import org.carrel.base.json.Json;
+import org.carrel.domain.replication.Edited;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,10 @@ public final class ReplicatedMap<V> {
     /// Returns the ID that identifies this process as a writer in the mergeable fields of `domain.replication`.
     public String writer() {
         return store.run();
+    }
+
+    public Instant now() {
+        return store.now();
     }
 
     /// Calls the listener for every existing record, and then for every local or remote change.
@@ -115,10 +120,20 @@ public final class ReplicatedMap<V> {
             // Allow twice the limit, because both sides of a partition may fill the map and must still converge.
             else if (known == null && !hasRoom(2 * type.maxRecords() - changed.size()))
                 log.error("ignored a record because the store is full type={}", type.name());
-            else changed.put(key, known == null ? value : type.merge().apply(known, value));
+            else changed.put(key, known == null ? value : mergeAndReport(key, known, value));
         });
         changed.entrySet().removeIf(each -> each.getValue().equals(records.get(each.getKey())));
         if (!changed.isEmpty()) publishAndSave(changed);
+    }
+
+    private V mergeAndReport(String key, V known, V received) {
+        V merged = type.merge().apply(known, received);
+        if (merged instanceof Edited result)
+            store.conflicts().ifPresent(conflicts -> {
+                conflicts.compare(type.name(), key, (Edited) known, result);
+                conflicts.compare(type.name(), key, (Edited) received, result);
+            });
+        return merged;
     }
 
     /// Drops the matching records from this node only. Other nodes may send them again, so use this method only for

@@ -8,10 +8,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.RandomBytes;
@@ -45,6 +47,7 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
     private final ChangeLog log = new ChangeLog();
     private final Map<String, ReplicatedMap<?>> maps = new ConcurrentSkipListMap<>();
     private volatile BooleanSupplier isGateway = () -> true;
+    private volatile Optional<Conflicts> conflicts = Optional.empty();
     private volatile boolean receiving;
     private @Nullable Thread saver;
     private boolean closed;
@@ -174,6 +177,18 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
 
     void awaitReplication(String type) throws InterruptedException {
         log.awaitFollowers(type, replicationTimeout);
+    }
+
+    void reportTo(Conflicts watcher) {
+        conflicts = Optional.of(watcher);
+    }
+
+    Optional<Conflicts> conflicts() {
+        return conflicts.filter(_ -> isGateway());
+    }
+
+    Stream<ReplicatedMap<?>> maps() {
+        return maps.values().stream();
     }
 
     ChangeLog log() {

@@ -3,6 +3,7 @@ package org.carrel.domain.user;
 import static org.carrel.domain.Require.require;
 
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -10,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.Require;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
@@ -31,7 +33,8 @@ public record RegisteredUser(
         Optional<Subject> subject,
         Provided provided,
         Administered administered,
-        Instant seen) {
+        Instant seen)
+        implements Edited {
     public static final int MAX_GROUPS = 64;
     public static final int MAX_REFRESH_TOKEN_LENGTH = 8_192;
 
@@ -140,8 +143,9 @@ public record RegisteredUser(
             return new Administered(removed, enabled, memberships.revoke(group, by), password, legacyRevision);
         }
 
-        public Administered withPassword(String hash, String by) {
-            Latest<String> next = password.setAbove(legacyRevision + LEGACY_MARGIN, hash, by);
+        public Administered withPassword(String hash, Instant now, String by) {
+            Latest<String> next =
+                    password.setAbove(Math.max(legacyRevision + LEGACY_MARGIN, password.rankAt(now)), hash, by);
             return next.equals(password)
                     ? this
                     : new Administered(removed, enabled, memberships, next, legacyRevision + 1);
@@ -288,5 +292,15 @@ public record RegisteredUser(
 
     private static Optional<String> nonEmpty(Latest<String> text) {
         return Optional.of(text.value()).filter(it -> !it.isEmpty());
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return administered.removed ? Map.of() : Map.of("password", administered.password);
+    }
+
+    @Override
+    public Optional<String> displayName() {
+        return Optional.of(user.value());
     }
 }

@@ -1,10 +1,13 @@
 package org.carrel.feature.environments;
 
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.feature.publishing.api.BuiltPackages;
 import org.carrel.feature.publishing.api.Language;
@@ -16,7 +19,7 @@ import org.carrel.feature.publishing.api.PackageBuilder;
 /// revision: a failure is one higher, and a success is two higher. A user's next change is higher than both.
 /// @param active the successful build that new sessions use
 /// @param newest the build that was started last
-public record EnvironmentRecord(Latest<Optional<Build>> active, Latest<Optional<Build>> newest) {
+public record EnvironmentRecord(Latest<Optional<Build>> active, Latest<Optional<Build>> newest) implements Edited {
     private static final int MAX_RECORDS = 10_000;
     private static final int FAILURE = 1;
     private static final int SUCCESS = 2;
@@ -46,8 +49,10 @@ public record EnvironmentRecord(Latest<Optional<Build>> active, Latest<Optional<
         return Stream.of(active, newest).flatMap(it -> it.value().flatMap(Build::result).stream());
     }
 
-    EnvironmentRecord started(PackageBuilder.Job job, String user, String writer) {
-        return new EnvironmentRecord(active, change(Optional.of(new Build(job, user, Optional.empty())), writer));
+    EnvironmentRecord started(PackageBuilder.Job job, String user, Instant now, String writer) {
+        long rank = Math.max(newest.revision() + SUCCESS, newest.rankAt(now));
+        return new EnvironmentRecord(
+                active, request().setAbove(rank, Optional.of(new Build(job, user, Optional.empty())), writer));
     }
     /// Ignores the result if the build has been replaced or removed.
     EnvironmentRecord ended(PackageBuilder.Job job, PackageBuilder.Result result, String writer) {
@@ -57,20 +62,34 @@ public record EnvironmentRecord(Latest<Optional<Build>> active, Latest<Optional<
         Latest<Optional<Build>> ended = new Latest<>(
                 newest.revision() + (succeeded ? SUCCESS : FAILURE),
                 newest.writer() + "/" + writer,
-                newest.value().map(it -> new Build(job, it.by(), Optional.of(result))));
+                newest.value().map(it -> new Build(job, it.by(), Optional.of(result))),
+                newest.replaced());
         return new EnvironmentRecord(succeeded ? ended : active, ended);
     }
 
-    EnvironmentRecord removed(String writer) {
-        Latest<Optional<Build>> none = change(Optional.empty(), writer);
+    EnvironmentRecord removed(Instant now, String writer) {
+        Latest<Optional<Build>> none = request().revokeAt(now, Optional.empty(), writer);
         return new EnvironmentRecord(none, none);
     }
 
-    private Latest<Optional<Build>> change(Optional<Build> build, String writer) {
-        return new Latest<>(newest.revision() + SUCCESS + 1, writer, build);
+    /// Returns the user's last change, as it was before its result was recorded.
+    private Latest<Optional<Build>> request() {
+        return newest.value()
+                .flatMap(Build::result)
+                .map(result -> new Latest<>(
+                        newest.revision() - (result.packages().isPresent() ? SUCCESS : FAILURE),
+                        newest.writer().replaceFirst("/.*", ""),
+                        newest.value().map(it -> new Build(it.job(), it.by(), Optional.empty())),
+                        newest.replaced()))
+                .orElse(newest);
     }
 
     EnvironmentRecord merged(EnvironmentRecord other) {
         return new EnvironmentRecord(active.merged(other.active), newest.merged(other.newest));
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return Map.of("environment", request());
     }
 }

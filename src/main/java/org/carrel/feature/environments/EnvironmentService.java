@@ -48,7 +48,7 @@ public final class EnvironmentService implements AutoCloseable {
         String key = EnvironmentRecord.key(app, language);
         PackageBuilder.Job job = builder.start(language, file, version);
         EnvironmentRecord started = records.update(
-                key, known -> known.orElse(EnvironmentRecord.NONE).started(job, user, records.writer()));
+                key, known -> known.orElse(EnvironmentRecord.NONE).started(job, user, records.now(), records.writer()));
         follow(key, job);
         records.awaitReplication();
         return started.newest().value().orElseThrow();
@@ -57,7 +57,7 @@ public final class EnvironmentService implements AutoCloseable {
     void remove(AppId app, Language language) throws WriteRefused {
         records.enforce(
                 EnvironmentRecord.key(app, language),
-                known -> known.orElse(EnvironmentRecord.NONE).removed(records.writer()));
+                known -> known.orElse(EnvironmentRecord.NONE).removed(records.now(), records.writer()));
         records.awaitReplication();
     }
     /// Returns the log from the line `first`, or empty if `id` is not the environment's newest build.

@@ -1,15 +1,17 @@
 package org.carrel.feature.folders;
 
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.feature.publishing.api.SharedArchives;
 import org.carrel.launch.GroupFolder;
 
 /// The replicated record of a read-only folder's newest upload. Its key is the folder's name.
-public record FolderContent(Latest<Version> newest) {
+public record FolderContent(Latest<Version> newest) implements Edited {
     private static final int MAX_RECORDS = 5_000;
     public static final RecordType<FolderContent> TYPE = RecordType.of(
                     "group-folders", FolderContent.class, FolderContent::merged, MAX_RECORDS)
@@ -21,7 +23,8 @@ public record FolderContent(Latest<Version> newest) {
     public record Version(SharedArchives.Stored archive, Instant uploadedAt) {}
 
     static FolderContent after(Optional<FolderContent> known, Version next, String writer) {
-        return new FolderContent(known.map(it -> it.newest.set(next, writer)).orElse(new Latest<>(1, writer, next)));
+        return new FolderContent(known.map(it -> it.newest.setAt(next.uploadedAt, next, writer))
+                .orElse(Latest.firstAt(next.uploadedAt, next, writer)));
     }
 
     SharedArchives.Stored archive() {
@@ -30,5 +33,10 @@ public record FolderContent(Latest<Version> newest) {
 
     FolderContent merged(FolderContent other) {
         return new FolderContent(newest.merged(other.newest));
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return Map.of("content", newest);
     }
 }

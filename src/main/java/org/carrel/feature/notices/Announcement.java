@@ -1,12 +1,14 @@
 package org.carrel.feature.notices;
 
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.cluster.store.RecordType;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 
 /// The replicated record of the notice that an administrator announced.
 /// @param notice empty if the notice was withdrawn
-public record Announcement(Latest<Optional<NoticeInfo>> notice) {
+public record Announcement(Latest<Optional<NoticeInfo>> notice) implements Edited {
     public static final Announcement NONE = new Announcement(Latest.initial(Optional.empty()));
     /// The key of the only record.
     public static final String KEY = "current";
@@ -31,5 +33,15 @@ public record Announcement(Latest<Optional<NoticeInfo>> notice) {
         } catch (IllegalArgumentException _) {
             return false;
         }
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return Map.of("notice", notice);
+    }
+
+    @Override
+    public Optional<String> displayName() {
+        return Optional.of("Carrel");
     }
 }

@@ -73,14 +73,14 @@ class RegisteredUserTest {
 
     @Test
     void a_record_without_secrets_does_not_erase_them() {
-        RegisteredUser whole = ADA.with(Administered.NEW.withPassword("$hash", "a"));
+        RegisteredUser whole = ADA.with(Administered.NEW.withPassword("$hash", Instant.EPOCH, "a"));
         assertThat(whole.withoutSecrets().toString()).doesNotContain("$hash", "token of");
         assertThat(merged(whole, whole.withoutSecrets())).isEqualTo(whole);
     }
 
     @Test
     void a_removed_user_keeps_no_secret() {
-        RegisteredUser whole = ADA.with(Administered.NEW.withPassword("$hash", "a"));
+        RegisteredUser whole = ADA.with(Administered.NEW.withPassword("$hash", Instant.EPOCH, "a"));
         assertThat(merged(whole, ADA.with(ADA.administered().remove())).toString())
                 .doesNotContain("$hash", "token of");
     }
@@ -96,7 +96,7 @@ class RegisteredUserTest {
     void changes_converge_in_any_order() {
         MergeLaws.check(ADA, RegisteredUser::merged, (user, by, random) -> switch (random.nextInt(6)) {
             case 0 -> user.with(user.administered().withGroups(someGroups(random), by));
-            case 1 -> user.with(user.administered().withPassword("hash" + random.nextInt(3), by));
+            case 1 -> user.with(user.administered().withPassword("hash" + random.nextInt(3), Instant.EPOCH, by));
             case 2 ->
                 user.with(
                         random.nextBoolean()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,7 +101,8 @@ class EnvironmentsTest {
 
     @Test
     void a_restarted_gateway_activates_a_build_that_nobody_watches() throws Exception {
-        fixture.environments.update("lab/r", _ -> EnvironmentRecord.NONE.started(job("b1"), "ada", "n1"));
+        fixture.environments.update(
+                "lab/r", _ -> EnvironmentRecord.NONE.started(job("b1"), "ada", Instant.EPOCH, "n1"));
         try (EnvironmentService service = new EnvironmentService(fixture.environments, builder)) {
             service.resume();
             builder.end("b1", FakePackageBuilder.success("a"));
@@ -143,13 +145,14 @@ class EnvironmentsTest {
 
     @Test
     void a_late_success_wins_over_a_failure_but_not_over_a_removal() {
-        EnvironmentRecord running = EnvironmentRecord.NONE.started(job("b1"), "ada", "n1");
+        EnvironmentRecord running = EnvironmentRecord.NONE.started(job("b1"), "ada", Instant.EPOCH, "n1");
         EnvironmentRecord succeeded = running.ended(job("b1"), FakePackageBuilder.success("a"), "n2");
         assertThat(running.ended(job("b1"), PackageBuilder.Result.failed("lost"), "n3")
                         .merged(succeeded))
                 .isEqualTo(succeeded);
-        assertThat(running.removed("n1").merged(succeeded).results()).isEmpty();
-        assertThat(running.started(job("b2"), "ada", "n1")
+        assertThat(running.removed(Instant.EPOCH, "n1").merged(succeeded).results())
+                .isEmpty();
+        assertThat(running.started(job("b2"), "ada", Instant.EPOCH, "n1")
                         .ended(job("b1"), FakePackageBuilder.success("a"), "n1")
                         .results())
                 .isEmpty();
@@ -160,8 +163,8 @@ class EnvironmentsTest {
         MergeLaws.check(
                 EnvironmentRecord.NONE, EnvironmentRecord::merged, (record, writer, random) -> switch (random.nextInt(
                         4)) {
-                    case 0 -> record.started(job("b" + random.nextInt()), "ada", writer);
-                    case 1 -> record.removed(writer);
+                    case 0 -> record.started(job("b" + random.nextInt()), "ada", Instant.EPOCH, writer);
+                    case 1 -> record.removed(Instant.EPOCH, writer);
                     default ->
                         record.ended(
                                 record.runningJob().orElse(job("old")),

@@ -6,8 +6,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.HomePath;
@@ -22,7 +24,8 @@ public record Assignment(
         Latest<Deadline> deadline,
         Latest<String> gateway,
         Map<String, Latest<WorkCollection>> collections,
-        boolean deleted) {
+        boolean deleted)
+        implements Edited {
     static final int MAX_COLLECTIONS = 20;
     /// How long after its creation an assignment can be due.
     static final Duration MAX_TIME_TO_DEADLINE = Duration.ofDays(365);
@@ -114,8 +117,8 @@ public record Assignment(
         return List.copyOf(all.values());
     }
 
-    Assignment withDeadline(Deadline next, String writer) {
-        return new Assignment(definition, deadline.set(next, writer), gateway, collections, deleted);
+    Assignment withDeadline(Deadline next, Instant now, String writer) {
+        return new Assignment(definition, deadline.setAt(now, next, writer), gateway, collections, deleted);
     }
 
     Assignment withGateway(NodeName next, String writer) {
@@ -149,5 +152,15 @@ public record Assignment(
     private static Latest<WorkCollection> preferFinished(Latest<WorkCollection> one, Latest<WorkCollection> other) {
         if (one.value().hasArchive() == other.value().hasArchive()) return one.merged(other);
         return one.value().hasArchive() ? one : other;
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return deleted ? Map.of() : Map.of("deadline", deadline);
+    }
+
+    @Override
+    public Optional<String> displayName() {
+        return Optional.of(definition.name);
     }
 }

@@ -137,7 +137,13 @@ record AssignmentResources(
         requireValidDeadline(call, deadline.time(), assignment.definition().created());
         if (deadline.time() != null)
             requireRoomForCollection(call, assignment.collections().size());
-        return respond(200, save(call, "set-deadline", assignment, (it, writer) -> it.withDeadline(deadline, writer)));
+        return respond(
+                200,
+                save(
+                        call,
+                        "set-deadline",
+                        assignment,
+                        (it, writer) -> it.withDeadline(deadline, time.instant(), writer)));
     }
 
     private Answer collect(ApiCall call) {

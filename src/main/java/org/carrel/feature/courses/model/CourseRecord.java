@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.replication.ChangeCounts;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
 
@@ -22,7 +24,8 @@ public record CourseRecord(
         Latest<Boolean> warm,
         Latest<Integer> reserve,
         boolean deleted,
-        ChangeCounts changes) {
+        ChangeCounts changes)
+        implements Edited {
 
     /// All edits to a course are counted under this one key in `ChangeCounts`.
     public static final String PLAN = "plan";
@@ -104,5 +107,19 @@ public record CourseRecord(
                 reserve.merged(other.reserve),
                 deleted || other.deleted,
                 changes.merged(other.changes));
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return deleted
+                ? Map.of()
+                : Map.of(
+                        "title", title, "groups", groups, "apps", apps, "people", people, "times", times, "warm", warm,
+                        "reserve", reserve);
+    }
+
+    @Override
+    public Optional<String> displayName() {
+        return Optional.of(title.value());
     }
 }

@@ -1,7 +1,9 @@
 package org.carrel.feature.pools.model;
 
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.replication.ChangeCounts;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
 
@@ -11,7 +13,7 @@ import org.carrel.domain.replication.Right;
 ///     other
 /// @param serving in force unless the pool is draining. If one node drains the pool while another undrains it, the pool
 ///     stays drained
-public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCounts changes) {
+public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCounts changes) implements Edited {
     public static final PoolOverride NONE =
             new PoolOverride(Latest.initial(Optional.empty()), Right.GIVEN, ChangeCounts.NONE);
     /// All administrator changes to a pool are counted under this one key in `ChangeCounts`.
@@ -73,5 +75,10 @@ public record PoolOverride(Latest<Optional<Size>> size, Right serving, ChangeCou
 
     public PoolOverride merged(PoolOverride other) {
         return new PoolOverride(size.merged(other.size), serving.merged(other.serving), changes.merged(other.changes));
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return Map.of("size", size);
     }
 }

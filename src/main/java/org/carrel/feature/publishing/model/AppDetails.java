@@ -1,12 +1,14 @@
 package org.carrel.feature.publishing.model;
 
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.Digest;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 
 /// The picture and the memory limit that the owners of an app chose. The component names are a storage format.
 /// @param memoryLimit in bytes, or 0 for the default
-public record AppDetails(Latest<Optional<Picture>> picture, Latest<Long> memoryLimit) {
+public record AppDetails(Latest<Optional<Picture>> picture, Latest<Long> memoryLimit) implements Edited {
     public static final AppDetails NONE = new AppDetails(Latest.initial(Optional.empty()), Latest.initial(0L));
 
     /// An image in the archive store.
@@ -27,5 +29,10 @@ public record AppDetails(Latest<Optional<Picture>> picture, Latest<Long> memoryL
 
     public AppDetails merged(AppDetails other) {
         return new AppDetails(picture.merged(other.picture), memoryLimit.merged(other.memoryLimit));
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return Map.of("picture", picture, "memory", memoryLimit);
     }
 }

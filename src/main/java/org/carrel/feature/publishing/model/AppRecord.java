@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.model;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,8 @@ import org.carrel.domain.Require;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.replication.ChangeCounts;
+import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
 import org.carrel.domain.user.AccountId;
@@ -38,7 +41,8 @@ public record AppRecord(
         VersionHistory history,
         Set<AccountId> uploaders,
         boolean deleted,
-        ChangeCounts changes) {
+        ChangeCounts changes)
+        implements Edited {
 
     public static final Comparator<AppRecord> OLDEST_FIRST =
             Comparator.comparing(AppRecord::created).thenComparing(AppRecord::guid);
@@ -215,5 +219,26 @@ public record AppRecord(
 
     private static Set<AccountId> union(Set<AccountId> one, Set<AccountId> other) {
         return Stream.concat(one.stream(), other.stream()).collect(Collectors.toSet());
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        if (deleted) return Map.of();
+        Map<String, Latest<?>> fields = new HashMap<>(Map.of(
+                "name",
+                labels.name(),
+                "title",
+                labels.title(),
+                "description",
+                labels.description(),
+                "address",
+                labels.address()));
+        variables.byName().forEach((name, variable) -> fields.put("$" + name, variable.setting()));
+        return fields;
+    }
+
+    @Override
+    public Optional<String> displayName() {
+        return Optional.of(labels.name().value());
     }
 }

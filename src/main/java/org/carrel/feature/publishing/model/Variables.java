@@ -52,7 +52,8 @@ public record Variables(Map<String, Variable> byName) {
 
         Variable set(Optional<SecretValue> next, Instant now, LegacyRevision above, String by) {
             return new Variable(
-                    above.set(setting, new Setting(next, now), by), above.set(present, next.isPresent(), by));
+                    setting.setAbove(Math.max(above.value(), setting.rankAt(now)), new Setting(next, now), by),
+                    above.set(present, next.isPresent(), by));
         }
 
         Variable merged(Variable other) {
@@ -60,7 +61,7 @@ public record Variables(Map<String, Variable> byName) {
         }
     }
 
-    /// @param at the time of the change, which is used only for the build log and never to order changes
+    /// @param at the time of the change, for the build log
     public record Setting(Optional<SecretValue> secret, Instant at) {}
 
     public Optional<SecretValue> valueOf(String name) {

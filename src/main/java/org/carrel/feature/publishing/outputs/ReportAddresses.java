@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -14,6 +15,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.Require;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.MailAddress;
@@ -39,11 +41,16 @@ public record ReportAddresses(
 
     /// @param address the confirmed address, or an empty string
     /// @param requestedAt when the user last requested a confirmation email
-    public record Chosen(Latest<String> address, Latest<Instant> requestedAt) {
+    public record Chosen(Latest<String> address, Latest<Instant> requestedAt) implements Edited {
         static final Chosen NONE = new Chosen(Latest.initial(""), Latest.initial(Instant.EPOCH));
 
         Chosen merged(Chosen other) {
             return new Chosen(address.merged(other.address), requestedAt.merged(other.requestedAt));
+        }
+
+        @Override
+        public Map<String, Latest<?>> editedFields() {
+            return Map.of("email", address);
         }
     }
 
@@ -88,7 +95,10 @@ public record ReportAddresses(
                 .map(fields -> fields[1])
                 .orElseThrow(() -> PublishRefusal.badRequest(
                         "this link has expired or belongs to another user; enter your address again"));
-        change(user, known -> new Chosen(known.address().set(address, records.writer()), known.requestedAt()));
+        change(
+                user,
+                known -> new Chosen(
+                        known.address().setAt(time.instant(), address, records.writer()), known.requestedAt()));
     }
 
     private void change(UserId user, UnaryOperator<Chosen> change) throws IOException {

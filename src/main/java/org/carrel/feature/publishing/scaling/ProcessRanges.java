@@ -1,6 +1,8 @@
 package org.carrel.feature.publishing.scaling;
 
+import java.util.Map;
 import org.carrel.cluster.store.RecordType;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.service.PerAppRecords;
@@ -16,11 +18,16 @@ public record ProcessRanges(PerAppRecords<Stored> records, int limit) {
             RecordType.of("published-processes", Stored.class, Stored::merged, MAX_RECORDS);
 
     /// Both numbers are one value, so that a merge cannot put the minimum above the maximum.
-    public record Stored(Latest<ProcessRange> range) {
+    public record Stored(Latest<ProcessRange> range) implements Edited {
         static final Stored DEFAULT = new Stored(Latest.initial(ProcessRange.DEFAULT));
 
         Stored merged(Stored other) {
             return new Stored(range.merged(other.range));
+        }
+
+        @Override
+        public Map<String, Latest<?>> editedFields() {
+            return Map.of("processes", range);
         }
     }
 

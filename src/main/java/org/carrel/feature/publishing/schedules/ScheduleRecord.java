@@ -3,16 +3,18 @@ package org.carrel.feature.publishing.schedules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
+import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunHistory;
 
 /// An app's schedule in the replicated store, under the app's GUID.
-record ScheduleRecord(Latest<Setting> setting) {
+record ScheduleRecord(Latest<Setting> setting) implements Edited {
     private static final int MAX_RECORDS = 5000;
 
     /// A time that is further in the future was written by a wrong clock, and must not postpone runs.
@@ -36,7 +38,10 @@ record ScheduleRecord(Latest<Setting> setting) {
     }
 
     ScheduleRecord with(Optional<Recurrence> next, Instant now, String writer) {
-        return next.equals(recurrence()) ? this : new ScheduleRecord(setting.set(new Setting(next, now), writer));
+        if (next.equals(recurrence())) return this;
+        Setting changed = new Setting(next, now);
+        return new ScheduleRecord(
+                next.isEmpty() ? setting.revokeAt(now, changed, writer) : setting.setAt(now, changed, writer));
     }
 
     /// Returns the time up to which no run is needed. A run that a user requested also covers the times before it.
@@ -47,5 +52,10 @@ record ScheduleRecord(Latest<Setting> setting) {
                 .filter(now.plus(MAX_CLOCK_SKEW)::isAfter)
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.EPOCH);
+    }
+
+    @Override
+    public Map<String, Latest<?>> editedFields() {
+        return Map.of("schedule", setting);
     }
 }

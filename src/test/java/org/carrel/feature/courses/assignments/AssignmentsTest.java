@@ -377,7 +377,7 @@ class AssignmentsTest {
                     return switch (random.nextInt(6)) {
                         case 0 -> it.delete();
                         case 1 -> it.withGateway(new NodeName(writer), writer);
-                        case 2 -> it.withDeadline(new Assignment.Deadline(time, lea), writer);
+                        case 2 -> it.withDeadline(new Assignment.Deadline(time, lea), time, writer);
                         default ->
                             it.withCollection(
                                     new WorkCollection(time, lea, random.nextBoolean() ? time : null, writer), writer);

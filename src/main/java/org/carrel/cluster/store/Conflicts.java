@@ -1,0 +1,99 @@
+package org.carrel.cluster.store;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
+import org.carrel.domain.replication.Edited;
+import org.carrel.domain.replication.Latest;
+
+/// Reports the changes that lost against a concurrent change. A merge is seen only once, and possibly by one gateway
+/// only, so conflicts are themselves replicated records. They contain no values, which may be secret.
+public final class Conflicts implements AlertSource {
+    static final Duration RETENTION = Duration.ofDays(3);
+    private static final int MAX_RECORDS = 1_000;
+    private static final RecordType<Conflict> TYPE = RecordType.of(
+                    "conflicts",
+                    Conflict.class,
+                    BinaryOperator.maxBy(
+                            Comparator.comparingLong(Conflict::winner).thenComparing(Conflict::expires)),
+                    MAX_RECORDS)
+            .keptUntil(Conflict::expires);
+    private static final AlertType DISCARDED = AlertType.warning(
+                    "conflict.discarded",
+                    "two gateways changed `{field}` of {name} while they were out of contact, and one change was discarded",
+                    "check the current value with its owner, and change it if it is wrong. This alert ends with the"
+                            + " next change, or after three days")
+            .per("field", "name")
+            .clusterWide();
+
+    /// @param winner the revision of the value that was kept
+    record Conflict(String type, String key, String field, long winner, Instant expires) {}
+
+    private final ReplicatedStore store;
+    private final ReplicatedMap<Conflict> conflicts;
+
+    private Conflicts(ReplicatedStore store) throws IOException {
+        this.store = store;
+        conflicts = store.map(TYPE);
+    }
+
+    public static Conflicts watch(ReplicatedStore store) throws IOException {
+        Conflicts conflicts = new Conflicts(store);
+        store.reportTo(conflicts);
+        return conflicts;
+    }
+
+    /// Records each change in `input` that the merge has discarded.
+    void compare(String type, String key, Edited input, Edited merged) {
+        Map<String, Latest<?>> winners = merged.editedFields();
+        input.editedFields().forEach((field, loser) -> {
+            Latest<?> winner = winners.get(field);
+            if (winner == null || !winner.discards(loser)) return;
+            Conflict conflict = new Conflict(
+                    type, key, field, winner.revision(), store.now().plus(RETENTION));
+            conflicts.merge(Map.of(type + " " + key + " " + field, conflict));
+        });
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        return conflicts.all().values().stream()
+                .filter(it -> store.now().isBefore(it.expires) && isUnchanged(it))
+                .sorted(Comparator.comparing(Conflict::expires))
+                .limit(MAX_ALERTS)
+                .map(it -> DISCARDED.with("field", it.field, "name", nameOf(it.key)))
+                .toList();
+    }
+
+    private boolean isUnchanged(Conflict conflict) {
+        return recordsOf(
+                        conflict.key,
+                        store.maps().filter(map -> map.type().name().equals(conflict.type)))
+                .flatMap(record -> Stream.ofNullable(record.editedFields().get(conflict.field)))
+                .anyMatch(field -> field.revision() == conflict.winner);
+    }
+
+    /// The name may be in a record of another type. For example, a schedule has the same key as its app.
+    private String nameOf(String key) {
+        return recordsOf(key, store.maps())
+                .map(Edited::displayName)
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElse(key);
+    }
+
+    private static Stream<Edited> recordsOf(String key, Stream<ReplicatedMap<?>> maps) {
+        return maps.flatMap(map -> map.get(key).stream())
+                .filter(Edited.class::isInstance)
+                .map(Edited.class::cast);
+    }
+}

@@ -1,0 +1,16 @@
+package org.carrel.domain.replication;
+
+import java.util.Map;
+import java.util.Optional;
+
+/// A replicated record with fields that people set. If a merge discards a change to such a field, the store raises an
+/// alert.
+public interface Edited {
+    /// Returns the fields by the names that the alert shows. A deleted record has none.
+    Map<String, Latest<?>> editedFields();
+
+    /// Returns the name by which people know the thing with this record's key, if the key is only an ID.
+    default Optional<String> displayName() {
+        return Optional.empty();
+    }
+}
