@@ -58,12 +58,14 @@ function staffView(assignment) {
  * @param {Info} assignment
  * @param {Info} collection
  */
-function collection(assignment, { id, finished, problem, collected, receipts }) {
+function collection(assignment, { id, finished, problem, storageProblem, copyProblem, collected, receipts }) {
   const status = finished ? n("work.collected", collected, { time: at(finished) }) : problem ? [t("work.retrying"), " ", h("span", { lang: "en" }, problem)] : t("work.collecting");
   const href = `/api/v1${PATH}/${assignment.id}/collections/${id}`;
   const download = finished && h("a.button.plain", { href, "aria-label": `${t("work.download")}: ${assignment.name}, ${at(finished)}` }, t("work.download"));
   const items = receipts.map((/** @type {Info} */ it) => studentItem(it, remarks(it.receipt)));
-  return h("div", { key: id }, h("div.row.between", {}, h("p", { role: "status" }, status), download), disclosure(t("work.remarks", { count: items.length }), items));
+  const cause = storageProblem ?? copyProblem;
+  const warning = cause && h("p.hint", { key: "warning" }, t(storageProblem ? "work.not-stored" : "work.not-copied"), " ", h("span", { lang: "en" }, cause));
+  return h("div", { key: id }, h("div.row.between", {}, h("p", { role: "status" }, status), download), warning, disclosure(t("work.remarks", { count: items.length }), items));
 }
 
 /** @param {Info} assignment */
@@ -80,9 +82,9 @@ function studentView({ folder, handedOut, deleted, collections }) {
 }
 
 /** @param {Info} receipt */
-function remarks({ outcome, time, replicaTime }) {
+function remarks({ outcome, time, replicaTime, afterFailover }) {
   const replica = replicaTime && t("work.replica", { age: duration(Math.max(0, Date.parse(time) - Date.parse(replicaTime))) });
-  return [outcome !== "complete" && t(`work.outcome.${outcome}`), replica].filter(Boolean).join(" ");
+  return [afterFailover ? t("work.failover") : outcome !== "complete" && t(`work.outcome.${outcome}`), replica].filter(Boolean).join(" ");
 }
 
 /**

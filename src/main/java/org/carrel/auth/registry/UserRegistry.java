@@ -202,6 +202,7 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
 
     @Override
     public Optional<UserId> nameOf(AccountId account) {
+        if (account.storageOwner().isPresent()) return Optional.empty();
         AccountId owner = account;
         for (int step = 0; step < MAX_HAND_OVERS && isRemoved(owner); step++) {
             Optional<AccountId> heir = heirOf(owner);

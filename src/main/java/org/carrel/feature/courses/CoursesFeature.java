@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.RightsByName;
+import org.carrel.cli.CommandGroup;
+import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.config.SettingsSection;
@@ -12,6 +14,7 @@ import org.carrel.domain.user.Principal;
 import org.carrel.feature.courses.api.CourseRosters;
 import org.carrel.feature.courses.assignments.AssignmentStore;
 import org.carrel.feature.courses.assignments.Assignments;
+import org.carrel.feature.courses.assignments.CourseFilesCommand;
 import org.carrel.feature.courses.model.CourseRecord;
 import org.carrel.feature.courses.teaching.ClassView;
 import org.carrel.feature.courses.teaching.ClassViewResources;
@@ -25,6 +28,7 @@ import org.carrel.feature.courses.teaching.TeachingSettings;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.users.api.StudentAccounts;
 import org.carrel.server.Feature;
+import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.WebServices;
@@ -37,6 +41,11 @@ public final class CoursesFeature implements Feature {
     @Override
     public List<SettingsSection<?>> settings() {
         return List.of(TeachingSettings.SECTION);
+    }
+
+    @Override
+    public List<Subcommand> commands(FeatureSet features) {
+        return List.of(new Subcommand("course-files", CommandGroup.ADMINISTRATORS, 16, CourseFilesCommand::new));
     }
 
     @Override

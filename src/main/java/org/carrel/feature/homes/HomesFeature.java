@@ -30,6 +30,7 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.Failovers;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
@@ -108,7 +109,7 @@ public final class HomesFeature implements Feature, StoredHomes {
         homes.setStarting(true);
         node.extensions.provide(Homes.class, homes);
         node.extensions.provide(HomeGuard.class, homes);
-        node.extensions.provide(HomeLocator.class, registry::all);
+        node.extensions.provide(HomeLocator.class, registry);
         node.extensions.provide(LastHomeNodes.class, registry::hadHome);
         node.extensions.provide(LegacyHomeDigest.class, legacyHomes::digest);
         Closer closer = new Closer();
@@ -225,6 +226,7 @@ public final class HomesFeature implements Feature, StoredHomes {
         Nodes nodes = running.cluster().nodes;
         ClusterReplicas replicas = new ClusterReplicas(views, nodes);
         node.extensions.provide(ReplicaLocator.class, replicas);
+        node.extensions.provide(Failovers.class, replicas);
         HomeResources resources = new HomeResources(service, replicas, nodes, views, node.users::canSignIn, node.audit);
         running.web().addRoutes(resources.routes());
     }

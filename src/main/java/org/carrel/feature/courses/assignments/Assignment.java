@@ -37,7 +37,7 @@ public record Assignment(
     /// The part of an assignment that never changes.
     /// @param path the course's and the assignment's folder, which end with the assignment's random ID. The path
     ///     therefore never names a folder that exists for another purpose
-    /// @param author the staff member whose home stores the handout
+    /// @param author the staff member who handed out the folder
     public record Definition(String id, String course, String name, String path, AccountId author, Instant created) {
         static Definition of(String id, String course, String courseTitle, String name, AccountId author, Instant now) {
             return new Definition(
@@ -56,6 +56,13 @@ public record Assignment(
             return new HomePath(staffFolder() + "/handout");
         }
 
+        /// An empty folder that a home gets after the whole handout. If a home has it, any file that is missing from
+        /// the
+        /// handout was deleted by the user, and not lost in a failover.
+        HomePath handoutMarker() {
+            return new HomePath(".carrel/handouts/" + id);
+        }
+
         String archiveName(WorkCollection collection) {
             return folderName(name) + "-" + collection.id() + ".zip";
         }
@@ -70,7 +77,7 @@ public record Assignment(
     }
 
     /// @param time null if the assignment is only collected on request
-    /// @param setBy the staff member who receives the archive
+    /// @param setBy the staff member who receives a copy of the archive
     public record Deadline(@Nullable Instant time, AccountId setBy) {}
 
     public Assignment {

@@ -31,6 +31,8 @@ public record AssignmentInfo(
 
     /// @param finished when the archive was complete
     /// @param problem why the last attempt to collect failed, or an empty string
+    /// @param storageProblem why the finished archive is not in the course's storage
+    /// @param copyProblem why the finished archive has not been copied to a staff member's home
     /// @param collected the number of students whose folder was read
     /// @param receipts a student's own receipt. For the staff, the receipts that are not complete or are from a
     ///     replica
@@ -40,6 +42,8 @@ public record AssignmentInfo(
             Instant due,
             @Nullable Instant finished,
             String problem,
+            @Nullable String storageProblem,
+            @Nullable String copyProblem,
             int collected,
             List<StudentReceipt> receipts) {}
 
@@ -48,17 +52,23 @@ public record AssignmentInfo(
 
     /// @param students the students whom the reader may see
     static AssignmentInfo of(
-            Assignment assignment, List<CourseMember> students, boolean forStaff, AssignmentStore store, Instant now) {
+            Assignment assignment,
+            List<CourseMember> students,
+            boolean forStaff,
+            CourseStorage storage,
+            Handouts handouts,
+            Instant now) {
+        AssignmentStore store = storage.store();
         Map<CourseMember, StudentWork> work = new LinkedHashMap<>();
         students.forEach(student -> work.put(student, store.workOf(assignment, student.account())));
         List<WaitingStudent> waiting = new ArrayList<>();
         work.forEach((student, state) -> {
-            if (!state.handedOut())
+            if (!handouts.isDelivered(assignment, student.account()))
                 waiting.add(new WaitingStudent(
                         student.user().value(), student.name(), state.problem().value()));
         });
         List<CollectionInfo> collections = assignment.collectionsAt(now).stream()
-                .map(it -> describe(it, work, forStaff))
+                .map(it -> describe(it, CourseFile.archive(assignment, it), storage, work, forStaff))
                 .filter(it -> forStaff || !it.receipts().isEmpty())
                 .toList();
         return new AssignmentInfo(
@@ -73,9 +83,17 @@ public record AssignmentInfo(
     }
 
     private static CollectionInfo describe(
-            WorkCollection collection, Map<CourseMember, StudentWork> work, boolean forStaff) {
+            WorkCollection collection,
+            CourseFile archive,
+            CourseStorage storage,
+            Map<CourseMember, StudentWork> work,
+            boolean forStaff) {
+        StoredFile stored = storage.store().stateOf(archive);
+        String message = stored.problem().value().message();
+        String problem = forStaff && !message.isEmpty() ? message : null;
         List<StudentReceipt> receipts = new ArrayList<>();
         work.forEach((student, state) -> state.receipt(collection)
+                .filter(_ -> collection.hasArchive() && !stored.isLost())
                 .map(it -> forStaff ? it.withoutNames() : it)
                 .ifPresent(it -> receipts.add(new StudentReceipt(student.user().value(), student.name(), it))));
         int collected = (int) receipts.stream()
@@ -90,6 +108,8 @@ public record AssignmentInfo(
                 collection.due(),
                 collection.finished(),
                 forStaff ? collection.problem() : "",
+                storage.lacks(archive) ? problem : null,
+                storage.lacks(archive) || stored.holder() != null ? null : problem,
                 collected,
                 receipts);
     }

@@ -29,7 +29,7 @@ record AssignmentResources(
         AssignmentStore store,
         CourseRosters rosters,
         Handouts handouts,
-        WorkCollector collector,
+        CourseStorage storage,
         NodeName node,
         InstantSource time,
         Audit audit) {
@@ -65,7 +65,7 @@ record AssignmentResources(
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
                         .handledBy(this::setDeadline),
-                Route.post(ONE + "/collections", "collectWork", "Collect the students' work into your home directory")
+                Route.post(ONE + "/collections", "collectWork", "Collect the students' work into an archive")
                         .requires(AccessRule.USE)
                         .answers(202, AssignmentInfo.class, "the assignment, which is collected in the background")
                         .fails(404, NOT_FOUND)
@@ -91,7 +91,7 @@ record AssignmentResources(
                 .filter(it -> teaches || it.user().equals(call.caller().user()))
                 .toList();
         return ApiCall.items(store.ofCourse(course).stream()
-                .map(it -> AssignmentInfo.of(it, visible, teaches, store, time.instant()))
+                .map(it -> AssignmentInfo.of(it, visible, teaches, storage, handouts, time.instant()))
                 .filter(it -> !it.deleted() || (!teaches && !it.collections().isEmpty()))
                 .toList());
     }
@@ -167,7 +167,8 @@ record AssignmentResources(
                 .findFirst()
                 .orElseThrow(() -> call.refuse(404, "the collection does not exist or has not finished"));
         try {
-            InputStream archive = collector.openArchive(assignment, collection);
+            InputStream archive = storage.require(CourseFile.archive(assignment, collection))
+                    .open(storage.homes().files());
             recordAudit(call, "download-work", assignment);
             return new Answer.Download(
                     assignment.definition().archiveName(collection),
@@ -198,7 +199,8 @@ record AssignmentResources(
     private Answer respond(int status, Assignment assignment) {
         return ApiCall.json(
                 status,
-                AssignmentInfo.of(assignment, rosters.students(assignment.course()), true, store, time.instant()));
+                AssignmentInfo.of(
+                        assignment, rosters.students(assignment.course()), true, storage, handouts, time.instant()));
     }
 
     private String requireCourse(ApiCall call, CourseAction action) {
@@ -221,7 +223,7 @@ record AssignmentResources(
                 .findFirst()
                 .orElseThrow(() -> call.refuse(
                         409,
-                        "handouts and archives are stored in the homes of the course's staff; join the staff first"));
+                        "handouts and archives are copied to the homes of the course's staff; join the staff first"));
     }
 
     private void requireValidDeadline(ApiCall call, @Nullable Instant deadline, Instant created) {

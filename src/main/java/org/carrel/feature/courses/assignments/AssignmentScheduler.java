@@ -26,11 +26,12 @@ final class AssignmentScheduler implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     /// The time in which a restarted gateway learns what the other gateways have done in the meantime.
     private static final Duration STARTUP_DELAY = Duration.ofSeconds(15);
-    /// The maximum number of concurrent handouts, and also of concurrent collections.
-    private static final int MAX_CONCURRENT_JOBS = 8;
 
-    /// A handout or a collection.
+    /// One kind of work for an assignment, which may have been deleted.
     interface Job {
+        /// Returns for how many assignments this job may run at the same time.
+        int maxConcurrent();
+
         boolean isDue(Assignment assignment);
 
         void run(Assignment assignment) throws IOException, InterruptedException;
@@ -71,18 +72,18 @@ final class AssignmentScheduler implements AutoCloseable {
         while (!threads.isShutdown()) {
             changes.drainPermits();
             startDueJobs();
-            if (store.all().allMatch(Assignment::deleted)) changes.acquire();
+            if (store.all().findAny().isEmpty()) changes.acquire();
             else changes.tryAcquire(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     void startDueJobs() {
         if (!isReachableGateway.test(node)) return;
-        for (Assignment assignment : store.all().filter(it -> !it.deleted()).toList()) {
+        for (Assignment assignment : store.all().toList()) {
             NodeName gateway = new NodeName(assignment.gateway().value());
             if (!gateway.equals(node) && isReachableGateway.test(gateway)) continue;
             running.forEach((job, ids) -> {
-                if (ids.size() < MAX_CONCURRENT_JOBS && job.isDue(assignment) && ids.add(assignment.id()))
+                if (ids.size() < job.maxConcurrent() && job.isDue(assignment) && ids.add(assignment.id()))
                     execute(() -> run(job, assignment, ids));
             });
         }

@@ -7,9 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -21,7 +19,8 @@ import org.carrel.domain.user.AccountId;
 public final class AssignmentStore {
     private static final int MAX_ASSIGNMENTS = 10_000;
     private static final int MAX_STUDENT_RECORDS = 200_000;
-    private static final int MAX_HOLDERS = 20_000;
+    private static final int MAX_FILES = MAX_ASSIGNMENTS * (Assignment.MAX_COLLECTIONS + 1);
+    private static final int MAX_COURSES = 50_000;
 
     private static final RecordType<Assignment> ASSIGNMENTS = RecordType.of(
                     "assignments", Assignment.class, Assignment::merged, MAX_ASSIGNMENTS)
@@ -29,29 +28,30 @@ public final class AssignmentStore {
     private static final RecordType<StudentWork> WORK = RecordType.of(
                     "student-work", StudentWork.class, StudentWork::merged, MAX_STUDENT_RECORDS)
             .keptUntil(StudentWork::expires);
-    /// The accounts that have received an archive, which outlives its assignment. The value is always true.
-    private static final RecordType<Boolean> HOLDERS =
-            RecordType.of("collection-holders", Boolean.class, Boolean::logicalOr, MAX_HOLDERS);
+    // These are separate types, because Carrel 0.10.0 would drop new fields from the types above.
+    private static final RecordType<Delivery> DELIVERIES = RecordType.of(
+                    "handout-deliveries", Delivery.class, Delivery::merged, MAX_STUDENT_RECORDS)
+            .keptUntil(Delivery::expires);
+    private static final RecordType<StoredFile> FILES = RecordType.of(
+                    "course-files", StoredFile.class, StoredFile::merged, MAX_FILES)
+            .keptUntil(StoredFile::expires);
+    private static final RecordType<StoredCourse> COURSES =
+            RecordType.of("course-storage", StoredCourse.class, StoredCourse::merged, MAX_COURSES);
 
     private final ReplicatedMap<Assignment> assignments;
     private final ReplicatedMap<StudentWork> work;
-    private final ReplicatedMap<Boolean> holders;
+    private final ReplicatedMap<Delivery> deliveries;
+    private final ReplicatedMap<StoredFile> files;
+    private final ReplicatedMap<StoredCourse> courses;
     private final InstantSource time;
 
     public AssignmentStore(ReplicatedStore store, InstantSource time) throws IOException {
         assignments = store.map(ASSIGNMENTS);
         work = store.map(WORK);
-        holders = store.map(HOLDERS);
+        deliveries = store.map(DELIVERIES);
+        files = store.map(FILES);
+        courses = store.map(COURSES);
         this.time = time;
-    }
-
-    /// Starts recording the holders of archives, including the archives that an earlier version has collected.
-    void trackHolders() {
-        assignments.subscribe((_, assignment) -> {
-            for (WorkCollection collection : assignment.collectionsAt(time.instant()))
-                if (collection.hasArchive())
-                    holders.merge(Map.of(collection.recipient().value(), true));
-        });
     }
 
     /// Returns the assignments that have not expired, including deleted ones.
@@ -67,16 +67,6 @@ public final class AssignmentStore {
                 .sorted(Comparator.comparing((Assignment it) -> it.definition().created())
                         .reversed())
                 .toList();
-    }
-
-    /// Returns the accounts that have or are about to receive an archive. Deleting an assignment or its course leaves
-    /// the archives in place.
-    Set<AccountId> archiveHolders() {
-        Stream<AccountId> current = all().flatMap(assignment -> assignment.collectionsAt(time.instant()).stream()
-                        .filter(it -> it.hasArchive() || !assignment.deleted()))
-                .map(WorkCollection::recipient);
-        return Stream.concat(current, holders.all().keySet().stream().map(AccountId::new))
-                .collect(Collectors.toSet());
     }
 
     Optional<Assignment> find(String id) {
@@ -111,6 +101,37 @@ public final class AssignmentStore {
     void changeWork(Assignment assignment, AccountId student, BiFunction<StudentWork, String, StudentWork> change)
             throws WriteRefused {
         work.enforce(key(assignment, student), _ -> change.apply(workOf(assignment, student), work.writer()));
+    }
+
+    void awaitWorkReplication() {
+        work.awaitReplication();
+    }
+
+    /// Returns empty before the handout, and for a handout by Carrel 0.10.0.
+    Optional<Delivery> deliveryOf(Assignment assignment, AccountId student) {
+        return deliveries.get(key(assignment, student));
+    }
+
+    void recordDelivery(Assignment assignment, AccountId student, Delivery delivery) throws WriteRefused {
+        deliveries.enforce(key(assignment, student), _ -> delivery);
+    }
+
+    StoredFile stateOf(CourseFile file) {
+        return files.get(file.key())
+                .orElseGet(() -> StoredFile.unknown(file.assignment().expires()));
+    }
+
+    void changeFile(CourseFile file, BiFunction<StoredFile, String, StoredFile> change) throws WriteRefused {
+        files.enforce(file.key(), _ -> change.apply(stateOf(file), files.writer()));
+    }
+
+    /// Returns the courses that have ever had files, by their IDs.
+    Map<String, StoredCourse> courses() {
+        return courses.all();
+    }
+
+    void recordCourse(String id, StoredCourse course) throws WriteRefused {
+        courses.enforce(id, _ -> course);
     }
 
     /// @param listener is called for every existing assignment and every change; must not block

@@ -3,6 +3,8 @@ package org.carrel.feature.courses.assignments;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.Require;
 import org.carrel.domain.user.AccountId;
@@ -14,21 +16,26 @@ import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
 
-/// Copies an assignment's handout to each student who has not received it.
+/// Copies an assignment's handout to each student who has not received it, or has lost it in a failover.
 final class Handouts implements AssignmentScheduler.Job {
-    private static final int MAX_ENTRIES = 1000;
-    private static final long MAX_BYTES = 100L << 20;
+
     private static final Duration STUDENT_TIMEOUT = Duration.ofMinutes(2);
 
     private final AssignmentStore store;
     private final CourseRosters rosters;
+    private final CourseStorage storage;
+    private final CourseFileSync sync;
+    private final HomeInspector homes;
     private final AccountFiles files;
     private final RetrySchedule retries;
 
-    Handouts(AssignmentStore store, CourseRosters rosters, AccountFiles files, InstantSource time) {
-        this.store = store;
-        this.rosters = rosters;
-        this.files = files;
+    Handouts(CourseStorage storage, CourseFileSync sync, InstantSource time) {
+        this.storage = storage;
+        this.sync = sync;
+        store = storage.store();
+        rosters = storage.rosters();
+        homes = storage.homes();
+        files = homes.files();
         retries = new RetrySchedule(time);
     }
 
@@ -41,23 +48,42 @@ final class Handouts implements AssignmentScheduler.Job {
                 !folder.isEmpty() && !assignment.handoutFolder().value().startsWith(folder + "/"),
                 "choose a folder that contains only the files to hand out");
         try (FileTree tree = files.readTree(assignment.author(), new HomePath(folder), FileSource.HOME)) {
-            SelectedEntries entries = new SelectedEntries(tree, MAX_ENTRIES, MAX_BYTES);
+            SelectedEntries entries =
+                    new SelectedEntries(tree, FilePlace.MAX_HANDOUT_ENTRIES, FilePlace.MAX_HANDOUT_BYTES);
             // Check the limits before anything is written.
             while (!entries.isOverLimit() && entries.next().isPresent()) {}
             Require.require(
                     !entries.isOverLimit(),
-                    "a handout can have at most " + MAX_ENTRIES + " files and folders and " + (MAX_BYTES >> 20)
-                            + " MiB");
+                    "a handout can have at most " + FilePlace.MAX_HANDOUT_ENTRIES + " files and folders and "
+                            + (FilePlace.MAX_HANDOUT_BYTES >> 20) + " MiB");
         } catch (FileFailure failed) {
             if (failed.reason() != FileFailure.Reason.NOT_FOUND) throw failed;
             throw new IllegalArgumentException("there is no such folder in your files", failed);
         }
-        copy(assignment.author(), new HomePath(folder), assignment.author(), assignment.handoutFolder());
+        new FilePlace(assignment.author(), new HomePath(folder), FileSource.HOME)
+                .copyHandout(files, assignment.author(), assignment.handoutFolder());
+        try {
+            sync.copyToStorage(CourseFile.handout(assignment));
+        } catch (FileFailure failed) {
+            // Other failures may pass. Until then, the students get the author's copy.
+            if (failed.reason() != FileFailure.Reason.OVER_QUOTA) return;
+            HomePath unused = new HomePath(assignment.staffFolder());
+            for (AccountId home : List.of(assignment.author(), homes.storageOf(assignment.course())))
+                if (homes.exists(home, unused, FileSource.HOME)) files.delete(home, unused);
+            throw new IOException(
+                    "this would exceed the course's disk quota; ask an administrator to raise it", failed);
+        }
+    }
+
+    @Override
+    public int maxConcurrent() {
+        return 8;
     }
 
     @Override
     public boolean isDue(Assignment assignment) {
-        return rosters.students(assignment.course()).stream().anyMatch(it -> isDue(assignment, it));
+        return !assignment.deleted()
+                && rosters.students(assignment.course()).stream().anyMatch(it -> isDue(assignment, it));
     }
 
     @Override
@@ -69,22 +95,26 @@ final class Handouts implements AssignmentScheduler.Job {
                 handOut(assignment, student.account());
     }
 
+    /// Returns whether the student's current home is known to have received the handout.
+    boolean isDelivered(Assignment assignment, AccountId student) {
+        HomeVersion checked =
+                store.deliveryOf(assignment, student).map(Delivery::checked).orElse(HomeVersion.NONE);
+        return store.workOf(assignment, student).handedOut()
+                && !homes.versionOf(student).replaces(checked);
+    }
+
     private boolean isDue(Assignment assignment, CourseMember student) {
-        return !store.workOf(assignment, student.account()).handedOut()
+        return !isDelivered(assignment, student.account())
                 && retries.isDue(AssignmentStore.key(assignment, student.account()));
     }
 
     private void handOut(Assignment assignment, AccountId student) throws WriteRefused, InterruptedException {
-        Assignment.Definition definition = assignment.definition();
         String task = AssignmentStore.key(assignment, student);
         try {
-            if (rosters.staff(assignment.course()).stream()
-                    .noneMatch(it -> it.account().equals(definition.author())))
-                throw new IOException("the handout's author has left the course's staff");
-            new TimeBudget(STUDENT_TIMEOUT)
-                    .run(() ->
-                            copy(definition.author(), definition.handoutFolder(), student, definition.studentFolder()));
-            store.changeWork(assignment, student, (it, _) -> it.withHandout());
+            store.recordDelivery(
+                    assignment, student, new TimeBudget(STUDENT_TIMEOUT).run(() -> deliver(assignment, student)));
+            store.changeWork(
+                    assignment, student, (it, writer) -> it.withHandout().withProblem("", writer));
             retries.recordSuccess(task);
         } catch (IOException failed) {
             if (Thread.interrupted()) throw new InterruptedException();
@@ -94,11 +124,26 @@ final class Handouts implements AssignmentScheduler.Job {
         }
     }
 
-    private AccountFiles.Added copy(AccountId from, HomePath source, AccountId to, HomePath target)
-            throws IOException, InterruptedException {
-        // A replica is not used, because it may have only a part of the handout.
-        try (FileTree tree = files.readTree(from, source, FileSource.HOME)) {
-            return files.addTree(to, target, new SelectedEntries(tree, MAX_ENTRIES, MAX_BYTES));
+    private Delivery deliver(Assignment assignment, AccountId student) throws IOException, InterruptedException {
+        Assignment.Definition definition = assignment.definition();
+        HomeVersion before = homes.versionOf(student);
+        boolean wasSent = store.workOf(assignment, student).handedOut();
+        Optional<Delivery> earlier = store.deliveryOf(assignment, student);
+        // Carrel 0.10.0 left no marker.
+        HomePath evidence = earlier.isPresent() ? definition.handoutMarker() : definition.studentFolder();
+        long added = wasSent && homes.exists(student, evidence, FileSource.HOME)
+                ? 0
+                : storage.require(CourseFile.handout(definition))
+                        .copyHandout(files, student, definition.studentFolder())
+                        .files();
+        try {
+            files.createFolder(student, definition.handoutMarker());
+        } catch (FileFailure failed) {
+            // The marker exists, or the student has prevented it. At worst, a deleted file is handed out again.
+            if (failed.reason() == FileFailure.Reason.UNAVAILABLE) throw failed;
         }
+        HomeVersion version = before.equals(HomeVersion.NONE) ? homes.versionOf(student) : before;
+        HomeVersion first = wasSent ? earlier.map(Delivery::first).orElse(HomeVersion.NONE) : version;
+        return new Delivery(definition.expires(), first, version, wasSent && added > 0);
     }
 }

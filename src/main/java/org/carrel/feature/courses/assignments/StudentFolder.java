@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.BulkInputStream;
@@ -34,7 +35,12 @@ final class StudentFolder {
 
     private static final int MAX_NAMES_LENGTH = 1000;
 
+    /// @param due files that were changed after this time get a remark
+    record Request(HomePath folder, Instant due, int maxEntries, Duration timeout) {}
+
     private final CourseMember student;
+    private final HomeInspector homes;
+    private final Request request;
     private final Instant time;
     private final TimeBudget budget;
     private final List<String> names = new ArrayList<>();
@@ -42,20 +48,25 @@ final class StudentFolder {
     private String outcome = WorkReceipt.INCOMPLETE;
     private @Nullable Instant replicaTime;
     private FileFailure.@Nullable Reason refusal;
+    private int entryCount;
     private int fileCount;
+    private int lateCount;
+    private boolean hadFailover;
     private long bytes;
     private boolean hasFailed;
 
-    StudentFolder(CourseMember student, Instant time, Duration timeout) {
-        budget = new TimeBudget(timeout);
+    StudentFolder(CourseMember student, HomeInspector homes, Request request, Instant time) {
+        budget = new TimeBudget(request.timeout());
+        this.homes = homes;
+        this.request = request;
         this.student = student;
         this.time = time.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    void addTo(ZipWriter zip, AccountFiles files, HomePath folder, int maxEntries) throws IOException {
+    void addTo(ZipWriter zip) throws IOException {
         FileTree tree;
         try {
-            tree = budget.run(() -> open(files, folder));
+            tree = budget.run(() -> open(homes.files(), request.folder()));
         } catch (IOException failed) {
             if (failed instanceof FileFailure known) refusal = known.reason();
             outcome = refusal == FileFailure.Reason.NOT_FOUND ? WorkReceipt.MISSING : WorkReceipt.FAILED;
@@ -68,11 +79,61 @@ final class StudentFolder {
                     .orElse(null);
             String prefix = "students/" + student.user().externalName() + "/";
             zip.addFolder(prefix, time);
-            SelectedEntries entries = new SelectedEntries(tree, maxEntries, MAX_BYTES);
-            for (var next = next(entries); next.isPresent(); next = next(entries)) add(zip, prefix, next.get());
-            remarks.addAll(entries.remarks());
+            addTree(zip, prefix, tree);
             if (remarks.isEmpty()) outcome = WorkReceipt.COMPLETE;
+            if (lateCount > 0)
+                remarks.add("files changed after " + request.due().truncatedTo(ChronoUnit.SECONDS) + ": " + lateCount);
         }
+    }
+
+    /// Adds the work that a failed node has returned, and notes the work that may still be on such a node.
+    void addFormerHomes(ZipWriter zip, Optional<Delivery> delivery) throws IOException {
+        if (outcome.equals(WorkReceipt.FAILED)) return;
+        if (delivery.filter(Delivery::wasRepeated).isPresent())
+            remarks.add("the handout was sent again after the home had moved, so earlier work may be missing");
+        HomeVersion first = delivery.map(Delivery::first).orElse(HomeVersion.NONE);
+        // In this order, one of the two steps notices files that arrive in the meantime.
+        for (var failover : inspect(() -> homes.unreturnedSince(student, first)).orElse(List.of()))
+            noteFailover("work that was saved on " + failover.from() + " after "
+                    + failover.replicaTime().truncatedTo(ChronoUnit.SECONDS)
+                    + " may be missing, because that node failed");
+        FileSource source = FileSource.HOME_OR_REPLICA;
+        for (HomePath copy : inspect(() -> homes.returnedCopies(student.account(), request.folder(), source))
+                .orElse(List.of())) {
+            String prefix = "recovered/" + student.user().externalName() + "/"
+                    + copy.value().split("/", 2)[0] + "/";
+
+            Optional<FileTree> opened = inspect(() -> homes.files().readTree(student.account(), copy, source));
+            if (opened.isEmpty()) return;
+            int before = fileCount + remarks.size();
+            try (FileTree tree = opened.get()) {
+                addTree(zip, prefix, tree);
+            }
+            // Often only hidden files differ, such as an editor's history.
+            if (fileCount + remarks.size() > before)
+                noteFailover("other versions of files, from a failed node, are in " + prefix);
+        }
+    }
+
+    private <T> Optional<T> inspect(Callable<T> step) {
+        try {
+            return Optional.of(budget.run(step));
+        } catch (IOException failed) {
+            remarks.add("could not check for work from a failed node: " + failed.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void noteFailover(String remark) {
+        remarks.add(remark);
+        hadFailover = true;
+        outcome = WorkReceipt.INCOMPLETE;
+    }
+
+    private void addTree(ZipWriter zip, String prefix, FileTree tree) throws IOException {
+        SelectedEntries entries = new SelectedEntries(tree, request.maxEntries() - entryCount, MAX_BYTES - bytes);
+        for (var next = next(entries); next.isPresent(); next = next(entries)) add(zip, prefix, next.get());
+        remarks.addAll(entries.remarks());
     }
 
     private FileTree open(AccountFiles files, HomePath folder) throws IOException, InterruptedException {
@@ -96,10 +157,12 @@ final class StudentFolder {
 
     private void add(ZipWriter zip, String prefix, FileEntries.Item item) throws IOException {
         FileEntry entry = item.entry();
+        entryCount++;
         if (entry.type() == FileEntry.Type.FOLDER) {
             zip.addFolder(prefix + entry.path().value(), entry.modified());
             return;
         }
+        if (entry.modified().isAfter(request.due())) lateCount++;
         if (++fileCount <= MAX_NAMES
                 && String.join("", names).length() + entry.path().value().length() <= MAX_NAMES_LENGTH)
             names.add(entry.path().value());
@@ -125,7 +188,8 @@ final class StudentFolder {
     }
 
     WorkReceipt receipt() {
-        return new WorkReceipt(time, outcome, replicaTime, fileCount, bytes, List.copyOf(names));
+        return new WorkReceipt(
+                time, outcome, replicaTime, fileCount, bytes, List.copyOf(names), hadFailover ? true : null);
     }
 
     String summaryLine() {

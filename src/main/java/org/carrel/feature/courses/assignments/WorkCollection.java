@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// One collection of the students' work, which produces one archive. The component names are stored and must not
 /// change.
 /// @param due the deadline, or the time of the request
-/// @param recipient the staff member whose home stores the archive
+/// @param recipient the staff member who receives a copy of the archive
 /// @param finished when the archive was complete, or null until then
 /// @param problem why the last attempt failed, or an empty string
 public record WorkCollection(

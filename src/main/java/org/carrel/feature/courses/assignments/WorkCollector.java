@@ -2,7 +2,6 @@ package org.carrel.feature.courses.assignments;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,21 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.file.ZipWriter;
-import org.carrel.domain.access.CourseRole;
+import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.feature.courses.api.CourseRosters;
-import org.carrel.feature.files.api.AccountFiles;
-import org.carrel.feature.files.api.FileFailure;
-import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Streams the students' folders into an archive in a staff member's home.
+/// Streams the students' folders into an archive.
 final class WorkCollector implements AssignmentScheduler.Job {
     private static final Logger LOG = LoggerFactory.getLogger(WorkCollector.class);
     private static final int MAX_ENTRIES_PER_STUDENT = 2000;
@@ -42,23 +37,25 @@ final class WorkCollector implements AssignmentScheduler.Job {
 
     private final AssignmentStore store;
     private final CourseRosters rosters;
-    private final AccountFiles files;
+    private final CourseStorage storage;
+    private final CourseFileSync sync;
     private final InstantSource time;
     private final Audit audit;
     private final RetrySchedule retries;
 
-    WorkCollector(AssignmentStore store, CourseRosters rosters, AccountFiles files, InstantSource time, Audit audit) {
-        this.store = store;
-        this.rosters = rosters;
-        this.files = files;
+    WorkCollector(CourseStorage storage, CourseFileSync sync, InstantSource time, Audit audit) {
+        this.storage = storage;
+        this.sync = sync;
+        store = storage.store();
+        rosters = storage.rosters();
         this.time = time;
         this.audit = audit;
         retries = new RetrySchedule(time);
     }
 
-    InputStream openArchive(Assignment assignment, WorkCollection collection) throws IOException, InterruptedException {
-        return files.read(
-                collection.recipient(), assignment.definition().archivePath(collection), FileSource.HOME_OR_REPLICA);
+    @Override
+    public int maxConcurrent() {
+        return 16;
     }
 
     @Override
@@ -71,18 +68,12 @@ final class WorkCollector implements AssignmentScheduler.Job {
                 .filter(it -> !it.hasArchive()
                         && retries.isDue(assignment.definition().archivePath(it).value()))
                 .findFirst()
-                .flatMap(it -> recipient(assignment, it)
-                        .map(account -> new WorkCollection(it.due(), account, null, it.problem())));
-    }
-
-    /// A user who has left the staff must not receive the students' work, so a lecturer receives it instead.
-    private Optional<AccountId> recipient(Assignment assignment, WorkCollection collection) {
-        List<CourseMember> staff = rosters.staff(assignment.course());
-        return Stream.concat(
-                        staff.stream().filter(it -> it.account().equals(collection.recipient())),
-                        staff.stream().filter(it -> it.role() == CourseRole.LECTURER))
-                .map(CourseMember::account)
-                .findFirst();
+                .filter(_ -> storage.isActive(assignment))
+                .map(it -> new WorkCollection(
+                        it.due(),
+                        storage.recipientOf(CourseFile.archive(assignment, it)).orElse(it.recipient()),
+                        null,
+                        it.problem()));
     }
 
     @Override
@@ -96,9 +87,13 @@ final class WorkCollector implements AssignmentScheduler.Job {
         try {
             // Once it is saved, the collection and its receipts stay visible even if the deadline changes.
             save(assignment, collection);
-            // The archive exists if a gateway stopped before recording it, or is cut off from this one.
-            if (!exists(collection.recipient(), path))
-                files.write(collection.recipient(), path, false, out -> writeArchive(assignment, collection, out));
+            CourseFile archive = CourseFile.archive(assignment, collection);
+            storage.createArchive(archive, (out, checkAbsent) -> {
+                Map<CourseMember, StudentFolder> folders = writeArchive(assignment, collection, out);
+                checkAbsent.run();
+                recordReceipts(assignment, collection, folders);
+            });
+            sync.sync(archive);
             save(assignment, new WorkCollection(collection.due(), collection.recipient(), time.instant(), ""));
             retries.recordSuccess(path.value());
             audit.note(Audit.Entry.of(Audit.EventType.COURSE, "collector", Audit.Entry.OK)
@@ -116,21 +111,25 @@ final class WorkCollector implements AssignmentScheduler.Job {
         }
     }
 
-    private boolean exists(AccountId account, HomePath path) throws IOException, InterruptedException {
-        try {
-            files.describe(account, path, FileSource.HOME);
-            return true;
-        } catch (FileFailure failed) {
-            if (failed.reason() == FileFailure.Reason.NOT_FOUND) return false;
-            throw failed;
-        }
+    /// Receipts are saved before the archive gets its name, so a gateway that takes over never finds an archive without
+    /// them. They are shown only after the collection has finished.
+    private void recordReceipts(
+            Assignment assignment, WorkCollection collection, Map<CourseMember, StudentFolder> folders)
+            throws WriteRefused {
+        for (var folder : folders.entrySet())
+            store.changeWork(
+                    assignment,
+                    folder.getKey().account(),
+                    (it, writer) -> it.withReceipt(collection, folder.getValue().receipt(), writer));
+        store.awaitWorkReplication();
     }
 
     private void save(Assignment assignment, WorkCollection collection) throws IOException {
         store.recordProgress(assignment, (it, writer) -> it.withCollection(collection, writer));
     }
 
-    private void writeArchive(Assignment assignment, WorkCollection collection, OutputStream out)
+    private Map<CourseMember, StudentFolder> writeArchive(
+            Assignment assignment, WorkCollection collection, OutputStream out)
             throws IOException, InterruptedException {
         List<CourseMember> remaining = rosters.students(assignment.course());
         int maxEntries = Math.min(MAX_ENTRIES_PER_STUDENT, MAX_ENTRIES_PER_CLASS / Math.max(1, remaining.size()));
@@ -149,6 +148,14 @@ final class WorkCollector implements AssignmentScheduler.Job {
                         .map(Map.Entry::getKey)
                         .toList();
             }
+            // This comes last, so that it does not delay reading the folders in which students are working.
+            for (var folder : folders.entrySet()) {
+                AccountId student = folder.getKey().account();
+                if (!rosters.isStudent(assignment.course(), student)) continue;
+                out.flush();
+                folder.getValue().addFormerHomes(zip, store.deliveryOf(assignment, student));
+                requireActive(assignment);
+            }
             String summary = folders.values().stream()
                     .map(StudentFolder::summaryLine)
                     .collect(Collectors.joining("", BYTE_ORDER_MARK + StudentFolder.SUMMARY_HEADER, ""));
@@ -156,23 +163,23 @@ final class WorkCollector implements AssignmentScheduler.Job {
                     "summary.csv", time.instant(), new ByteArrayInputStream(summary.getBytes(StandardCharsets.UTF_8)));
             zip.finish();
         }
+        return folders;
     }
 
     private StudentFolder addStudent(
             ZipWriter zip, Assignment assignment, WorkCollection collection, CourseMember student, int maxEntries)
             throws IOException, InterruptedException {
-        if (store.isDeleted(assignment)) throw new IOException("the assignment was deleted");
-        StudentFolder folder = new StudentFolder(student, time.instant(), STUDENT_TIMEOUT);
-        try {
-            folder.addTo(zip, files, assignment.definition().studentFolder(), maxEntries);
-        } finally {
-            store.changeWork(
-                    assignment,
-                    student.account(),
-                    (it, writer) -> it.withReceipt(collection, folder.receipt(), writer));
-        }
+        var request = new StudentFolder.Request(
+                assignment.definition().studentFolder(), collection.due(), maxEntries, STUDENT_TIMEOUT);
+        StudentFolder folder = new StudentFolder(student, storage.homes().forDeadline(), request, time.instant());
+        folder.addTo(zip);
+        requireActive(assignment);
+        return folder;
+    }
+
+    private void requireActive(Assignment assignment) throws IOException, InterruptedException {
         // A read that failed because Carrel is stopping must not count as the student's result.
         if (Thread.interrupted()) throw new InterruptedException();
-        return folder;
+        if (!storage.isActive(assignment)) throw new IOException("the assignment was deleted");
     }
 }

@@ -11,15 +11,22 @@ import org.jspecify.annotations.Nullable;
 ///     `failed` if the folder could not be read
 /// @param replicaTime the time of the replica that was read because the student's node was down
 /// @param names the paths of the first files
+/// @param afterFailover true if a node has failed, and the folder may therefore lack work that the student saved
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record WorkReceipt(
-        Instant time, String outcome, @Nullable Instant replicaTime, int files, long bytes, List<String> names) {
+        Instant time,
+        String outcome,
+        @Nullable Instant replicaTime,
+        int files,
+        long bytes,
+        List<String> names,
+        @Nullable Boolean afterFailover) {
     static final String COMPLETE = "complete";
     static final String INCOMPLETE = "incomplete";
     static final String MISSING = "missing";
     static final String FAILED = "failed";
 
     WorkReceipt withoutNames() {
-        return new WorkReceipt(time, outcome, replicaTime, files, bytes, List.of());
+        return new WorkReceipt(time, outcome, replicaTime, files, bytes, List.of(), afterFailover);
     }
 }

@@ -13,11 +13,12 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.Failovers;
 import org.carrel.feature.homes.api.ReplicaLocator;
 import org.carrel.feature.homes.service.HomeService.Answer;
 
 /// Lists and restores replicas of home directories by querying every node.
-public record ClusterReplicas(Views views, Nodes nodes) implements Replicas, ReplicaLocator {
+public record ClusterReplicas(Views views, Nodes nodes) implements Replicas, ReplicaLocator, Failovers {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     /// How long a restore waits for the nodes to list their replicas. This exceeds `TIMEOUT`, because a slow node
     /// may have the newest or the only replica.
@@ -33,6 +34,14 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas, Rep
         return all().kept().getOrDefault(user, List.of()).stream()
                 .findFirst()
                 .map(it -> new ReplicaLocator.Location(it.node(), it.replica().at()));
+    }
+
+    @Override
+    public List<Failovers.Failover> unreturned(Owner owner, NodeName home) throws IOException, InterruptedException {
+        return nodes.at(home).api(ReplicaService.class).inventory().restored().stream()
+                .filter(it -> it.user().equals(owner) && !it.home().equals(home))
+                .map(it -> new Failovers.Failover(it.home(), it.at()))
+                .toList();
     }
 
     /// Returns the inventories of the nodes that respond in time.

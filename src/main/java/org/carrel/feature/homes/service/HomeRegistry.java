@@ -20,6 +20,7 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// node therefore knows all locations, even if some home nodes are not responding.
 ///
 /// A location belongs to an account. If a new account reuses a user name, that account starts without a home directory.
-public final class HomeRegistry {
+public final class HomeRegistry implements HomeLocator {
     private static final Logger log = LoggerFactory.getLogger(HomeRegistry.class);
     /// The file that records this node's name as of the last startup.
     public static final String NAME_FILE = "node";
@@ -89,6 +90,12 @@ public final class HomeRegistry {
         }
     }
 
+    @Override
+    public HomeLocations locations() {
+        return all();
+    }
+
+    @Override
     public Optional<Entry> entry(Owner user) {
         return storedEntry(user).filter(entry -> isCurrent(user, entry));
     }

@@ -62,11 +62,6 @@ public final class EndTermCommand extends ApiCommand {
             description = "Remove members even if they are also in these groups.")
     List<String> alsoIn = new ArrayList<>();
 
-    @Option(
-            names = "--with-collections",
-            description = "Remove members even if their homes store collected assignments.")
-    boolean withCollections;
-
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
@@ -102,15 +97,14 @@ public final class EndTermCommand extends ApiCommand {
         if (delete && archive.isPresent())
             throw new CommandException(ExitCode.USAGE, "Use either --archive or --delete.");
         try {
-            var _ = new TermSelection(group, Set.copyOf(alsoIn), withCollections);
+            var _ = new TermSelection(group, Set.copyOf(alsoIn));
         } catch (IllegalArgumentException invalid) {
             throw new CommandException(ExitCode.USAGE, Formatting.clean(String.valueOf(invalid.getMessage())));
         }
     }
 
     private String path(String suffix) {
-        return TermResources.TERMS + "/" + group + suffix + "?also=" + String.join(",", alsoIn)
-                + (withCollections ? "&withCollections=true" : "");
+        return TermResources.TERMS + "/" + group + suffix + "?also=" + String.join(",", alsoIn);
     }
 
     private void show(TermPreview preview) {

@@ -65,10 +65,6 @@ public record TermResources(TermService service, Audit audit) {
                         "also",
                         Route.Parameter.Type.TEXT,
                         "comma-separated groups that do not protect a member from removal")
-                .parameter(
-                        "withCollections",
-                        Route.Parameter.Type.BOOLEAN,
-                        "whether to remove members whose homes store collected assignments")
                 .fails(403, "the request was not sent to a node's local socket")
                 .fails(409, "the request failed; the 'detail' field says why")
                 .handledBy(call -> run(call, step));
@@ -84,9 +80,7 @@ public record TermResources(TermService service, Audit audit) {
                     .filter(it -> !it.isEmpty())
                     .map(it -> List.of(it.split(",")))
                     .orElse(List.of());
-            return step.run(
-                    call,
-                    new TermSelection(call.pathParameter("group"), Set.copyOf(alsoIn), call.flag("withCollections")));
+            return step.run(call, new TermSelection(call.pathParameter("group"), Set.copyOf(alsoIn)));
         } catch (IllegalArgumentException invalid) {
             throw call.refuse(400, String.valueOf(invalid.getMessage()));
         } catch (IOException failed) {

@@ -10,8 +10,7 @@ import org.carrel.domain.user.RegisteredUser;
 
 /// Decides which users are removed at the end of a group's term.
 /// @param alsoIn the other groups that do not protect a member from removal
-/// @param withCollections whether members are removed even if their homes store collected assignments
-record TermSelection(String group, Set<String> alsoIn, boolean withCollections) {
+record TermSelection(String group, Set<String> alsoIn) {
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}");
 
     TermSelection {
@@ -33,8 +32,8 @@ record TermSelection(String group, Set<String> alsoIn, boolean withCollections) 
                 .toList();
         if (!others.isEmpty()) return Optional.of("is also in " + String.join(", ", others));
         if (isInUsersFile) return Optional.of("is defined in the users file");
-        return hasCollections && !withCollections
-                ? Optional.of("stores collected assignments; see --with-collections")
+        return hasCollections
+                ? Optional.of("has collected assignments that are not copied to their course yet")
                 : Optional.empty();
     }
 }

@@ -2,6 +2,7 @@ package org.carrel.feature.courses.assignments;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.json.Json;
@@ -18,11 +20,15 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.CourseAction;
 import org.carrel.domain.access.CourseRole;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.feature.courses.api.CourseRosters;
+import org.carrel.feature.homes.api.Failovers;
+import org.carrel.support.FakeUsers;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
@@ -37,6 +43,11 @@ public final class AssignmentFixture implements CourseRosters {
     final Map<String, CourseRole> roles = new TreeMap<>(Map.of("lea", CourseRole.LECTURER, "s1", CourseRole.STUDENT));
     final Set<String> unreachable = new HashSet<>();
     final MemoryDisk disk = new MemoryDisk();
+    final FakeUsers users = new FakeUsers();
+    final List<Failovers.Failover> unreturned = new ArrayList<>();
+    private HomeLocations locations = HomeLocations.EMPTY;
+    final HomeInspector homes = new HomeInspector(files, users, () -> locations, (_, _) -> unreturned);
+    boolean isDeleted;
     final TestGateway first;
     private final Audit audit;
 
@@ -51,20 +62,20 @@ public final class AssignmentFixture implements CourseRosters {
         final AssignmentStore store;
         final ReplicatedStore replicated;
         final AssignmentResources resources;
+        final CourseStorage storage;
+        private final List<AssignmentScheduler.Job> jobs;
 
         TestGateway(String name, MemoryDisk disk) {
             replicated = Stores.on(disk, clock);
             CourseRosters rosters = AssignmentFixture.this;
             try {
                 store = new AssignmentStore(replicated, clock);
-                resources = new AssignmentResources(
-                        store,
-                        rosters,
-                        new Handouts(store, rosters, files, clock),
-                        new WorkCollector(store, rosters, files, clock, audit),
-                        new NodeName(name),
-                        clock,
-                        audit);
+                storage = new CourseStorage(store, rosters, homes);
+                CourseFileSync sync = new CourseFileSync(storage, clock);
+                Handouts handouts = new Handouts(storage, sync, clock);
+                jobs = List.of(handouts, new WorkCollector(storage, sync, clock, audit), sync);
+                resources =
+                        new AssignmentResources(store, rosters, handouts, storage, new NodeName(name), clock, audit);
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
             }
@@ -74,7 +85,7 @@ public final class AssignmentFixture implements CourseRosters {
             try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
                 new AssignmentScheduler(
                                 resources.store(),
-                                List.of(resources.handouts(), resources.collector()),
+                                jobs,
                                 resources.node(),
                                 node -> node.equals(resources.node()) || !unreachable.contains(node.value()),
                                 thread)
@@ -84,18 +95,29 @@ public final class AssignmentFixture implements CourseRosters {
     }
 
     public List<Route> routes() {
-        return first.resources.routes();
+        return Stream.concat(
+                        first.resources.routes().stream(),
+                        new CourseFileResources(first.storage, audit).routes().stream())
+                .toList();
+    }
+
+    /// Records a new location for a home, as a move or a failover does.
+    void relocate(Owner owner) {
+        long version = locations.entry(owner).map(HomeLocations.Entry::version).orElse(1L);
+        locations = locations.with(owner, new HomeLocations.Entry(new NodeName("n2"), version + 1));
     }
 
     /// Returns a request with which one of these routes succeeds, or empty for other routes.
     public Optional<TestRequest> sampleRequest(Route route) throws IOException {
-        if (!route.path().text().contains("/assignments")) return Optional.empty();
+        boolean isForAdmin = route.path().text().startsWith(CourseFileResources.LIST);
+        if (!isForAdmin && !route.path().text().contains("/assignments")) return Optional.empty();
         String id = RandomBytes.hex(4);
         var definition = Assignment.Definition.of(id, "stats", "Stats", "Week 1", account("lea"), clock.instant());
         Assignment assignment = first.resources
                 .store()
                 .change(Assignment.of(definition, clock.instant(), new NodeName("n1")), (it, _) -> it);
         first.runDueJobs();
+        if (isForAdmin) first.store.change(assignment, (it, _) -> it.delete());
         String path = route.path()
                 .text()
                 .replace("{id}", "stats")
@@ -103,8 +125,9 @@ public final class AssignmentFixture implements CourseRosters {
                 .replace(
                         "{collection}",
                         assignment.collectionsAt(clock.instant()).getFirst().id());
-        TestRequest request =
-                TestRequest.of(route.method(), path).as("lea").with(ApiProtocol.CSRF_HEADER, "right-token");
+        TestRequest request = TestRequest.of(route.method(), path)
+                .as("lea", isForAdmin ? "admin" : "staff")
+                .with(ApiProtocol.CSRF_HEADER, "right-token");
         return Optional.of(
                 route.id().equals("handOut")
                         ? request.json(Json.text(new AssignmentRequest("Week 1", "week1", null)))
@@ -117,11 +140,12 @@ public final class AssignmentFixture implements CourseRosters {
 
     @Override
     public Optional<String> titleOf(String course) {
-        return Optional.of("../Stats");
+        return isDeleted ? Optional.empty() : Optional.of("../Stats");
     }
 
     @Override
     public List<CourseMember> members(String course) {
+        if (isDeleted) return List.of();
         return roles.entrySet().stream()
                 .map(it -> new CourseMember(account(it.getKey()), new UserId(it.getKey()), "=Name", it.getValue()))
                 .toList();

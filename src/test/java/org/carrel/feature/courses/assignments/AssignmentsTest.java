@@ -2,28 +2,21 @@ package org.carrel.feature.courses.assignments;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.zip.ZipInputStream;
 import org.carrel.base.file.ZipWriter;
-import org.carrel.base.http.Answer;
-import org.carrel.base.json.Json;
 import org.carrel.domain.access.CourseRole;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.FileEntries;
 import org.carrel.feature.files.api.HomePath;
@@ -32,82 +25,13 @@ import org.carrel.support.MemoryDisk;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.Stores;
 import org.carrel.support.TestRequest;
-import org.carrel.web.rest.RestApiFixture;
 import org.carrel.web.rest.Route;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class AssignmentsTest {
-    private static final String LIST = "/api/v1/courses/stats/assignments";
-    private static final Duration HOUR = Duration.ofHours(1);
-    private final RestApiFixture api = new RestApiFixture();
-    private final AssignmentFixture course = api.assignments;
-    private final MemoryHomes files = course.files;
-    private String path = "";
-    private String folder = "";
-
-    private Answer.Whole post(String target, Object body) throws Exception {
-        return api.sendWithCsrf(TestRequest.post(target).as("lea").json(Json.text(body)));
-    }
-
-    private void handOut(String... moreStudents) throws Exception {
-        for (String student : moreStudents) course.roles.put(student, CourseRole.STUDENT);
-        JsonNode created = RestApiFixture.body(post(
-                LIST,
-                new AssignmentRequest(
-                        "../.Übung 1", "week1", course.clock.instant().plus(HOUR))));
-        path = LIST + "/" + created.get("id").asText();
-        folder = "/" + created.get("folder").asText() + "/";
-        course.first.runDueJobs();
-    }
-
-    private void advance(Duration time) {
-        course.clock.advance(time);
-        course.first.runDueJobs();
-    }
-
-    private JsonNode seenBy(String user) throws Exception {
-        return RestApiFixture.body(api.send(TestRequest.get(LIST).as(user))).at("/items/0");
-    }
-
-    private List<String> archives() {
-        return files.stored.keySet().stream().filter(it -> it.endsWith(".zip")).toList();
-    }
-
-    private Map<String, String> archive() throws IOException {
-        assertThat(archives()).hasSize(1);
-        Map<String, String> entries = new TreeMap<>();
-        try (var zip = new ZipInputStream(
-                new ByteArrayInputStream(files.stored.get(archives().getFirst())))) {
-            for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry())
-                if (!entry.isDirectory())
-                    entries.put(entry.getName(), new String(zip.readAllBytes(), StandardCharsets.UTF_8));
-        }
-        return entries;
-    }
-
+class AssignmentsTest extends AssignmentSteps {
     private static FileEntries.Item file(String name, long bytes) {
         return new FileEntries.Item(MemoryHomes.entry(name, bytes), InputStream.nullInputStream());
-    }
-
-    @Test
-    void the_holder_of_an_archive_is_known_also_after_the_assignment_was_deleted() throws Exception {
-        handOut();
-        assertThat(course.first.store.archiveHolders()).isEmpty();
-        advance(HOUR);
-        assertThat(api.sendWithCsrf(TestRequest.of("DELETE", path).as("lea")).status())
-                .isEqualTo(204);
-        assertThat(course.first.store.archiveHolders()).containsExactly(AssignmentFixture.account("lea"));
-    }
-
-    @Test
-    void the_holder_of_an_earlier_archive_is_known_also_after_the_assignment_has_expired() throws Exception {
-        handOut();
-        advance(HOUR);
-        course.first.store.trackHolders();
-        advance(Duration.ofDays(401));
-        assertThat(course.first.store.all()).isEmpty();
-        assertThat(course.first.store.archiveHolders()).containsExactly(AssignmentFixture.account("lea"));
     }
 
     @Test
@@ -198,7 +122,7 @@ class AssignmentsTest {
 
     @Test
     void only_the_staff_can_change_or_download_an_assignment() throws Exception {
-        for (Route route : course.routes()) {
+        for (Route route : course.first.resources.routes()) {
             assertThat(api.send(course.sampleRequest(route).orElseThrow().as("ben"))
                             .status())
                     .as(route.id())
@@ -219,13 +143,15 @@ class AssignmentsTest {
     }
 
     @Test
-    void a_former_staff_member_neither_hands_out_nor_receives_work() throws Exception {
+    void a_former_staff_member_neither_changes_the_handout_nor_receives_work() throws Exception {
         handOut();
+        files.put("lea" + folder.replace("Courses", "Teaching") + "handout/added.R", "added");
         course.roles.remove("lea");
         course.roles.putAll(Map.of("leo", CourseRole.LECTURER, "s2", CourseRole.STUDENT));
         advance(HOUR);
-        assertThat(archives()).singleElement().asString().startsWith("leo/");
-        assertThat(files.stored.tailMap("s2")).isEmpty();
+        assertThat(archivesOf("leo")).hasSize(1);
+        assertThat(archivesOf("lea")).isEmpty();
+        assertThat(files.stored.tailMap("s2")).containsOnlyKeys("s2" + folder + "task.R");
     }
 
     @Test
@@ -256,14 +182,17 @@ class AssignmentsTest {
     }
 
     @Test
-    void a_collection_waits_for_the_lecturers_home_and_a_second_request_adds_nothing() throws Exception {
+    void a_collection_waits_for_a_home_and_a_second_request_adds_nothing() throws Exception {
         handOut();
-        files.down.add("lea");
+        files.down.addAll(List.of("lea", "course"));
         for (int i = 0; i < 2; i++) {
             post(path + "/collections", Map.of());
             advance(Duration.ofSeconds(2));
         }
-        assertThat(seenBy("lea").findValuesAsText("problem")).containsExactly("the node is down");
+        assertThat(seenBy("lea").findValuesAsText("problem"))
+                .singleElement()
+                .asString()
+                .contains("the node is down");
         files.down.clear();
         advance(RetrySchedule.MAX_DELAY);
         assertThat(archives()).hasSize(1);
@@ -326,8 +255,9 @@ class AssignmentsTest {
         try (var stalled = new PipedInputStream(new PipedOutputStream());
                 var zip = new ZipWriter(OutputStream.nullOutputStream())) {
             files.extraEntries.put("s1", List.of(new FileEntries.Item(MemoryHomes.entry("slow", 1), stalled)));
-            var work = new StudentFolder(course.students("stats").getFirst(), Instant.EPOCH, Duration.ofMillis(200));
-            work.addTo(zip, files, new HomePath("work"), 10);
+            var request = new StudentFolder.Request(new HomePath("work"), Instant.EPOCH, 10, Duration.ofMillis(200));
+            var work = new StudentFolder(course.students("stats").getFirst(), course.homes, request, Instant.EPOCH);
+            work.addTo(zip);
             assertThat(work.summaryLine()).containsAnyOf("interrupted in slow", "too slowly");
         }
     }
@@ -344,7 +274,11 @@ class AssignmentsTest {
                     real.home("s1").resolve(definition.studentFolder().value()));
             Files.writeString(target.resolve("a.R"), "answer");
             AssignmentStore store = course.first.resources.store();
-            Handouts handouts = new Handouts(store, course, real.files(), course.clock);
+            var storage = new CourseStorage(
+                    store,
+                    course,
+                    new HomeInspector(real.files(), real.users, () -> HomeLocations.EMPTY, (_, _) -> List.of()));
+            Handouts handouts = new Handouts(storage, new CourseFileSync(storage, course.clock), course.clock);
             handouts.prepare(definition, "~/week1/");
             handouts.run(store.change(Assignment.of(definition, null, new NodeName("n1")), (it, _) -> it));
             assertThat(target.toFile().list()).containsExactlyInAnyOrder("a.R", "b.R");
@@ -392,7 +326,13 @@ class AssignmentsTest {
                         it.withReceipt(
                                 WorkCollection.pending(Instant.EPOCH, lea),
                                 new WorkReceipt(
-                                        Instant.EPOCH, WorkReceipt.COMPLETE, null, random.nextInt(3), 0, List.of()),
+                                        Instant.EPOCH,
+                                        WorkReceipt.COMPLETE,
+                                        null,
+                                        random.nextInt(3),
+                                        0,
+                                        List.of(),
+                                        null),
                                 writer);
                 });
     }

@@ -25,9 +25,10 @@ import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
+import org.carrel.feature.revisions.Content;
 
 /// Homes in memory, with only the operations that assignments may use. Keys are a user name and a path, such as
-/// `lea/week1/task.R`.
+/// `lea/week1/task.R`. The name of the course's storage is `course`.
 final class MemoryHomes implements AccountFiles {
     final NavigableMap<String, byte[]> stored = new TreeMap<>();
     /// The users whose node is down.
@@ -37,6 +38,12 @@ final class MemoryHomes implements AccountFiles {
     final Map<String, Instant> replicas = new HashMap<>();
     /// Entries that come first in a user's trees.
     final Map<String, List<FileEntries.Item>> extraEntries = new HashMap<>();
+
+    /// The users whose quota is exceeded by the time a file is complete.
+    final Set<String> full = new HashSet<>();
+
+    /// Empty folders, with the same keys as files.
+    final Set<String> folders = new HashSet<>();
 
     private record MemoryTree(Iterator<FileEntries.Item> rest, Optional<Instant> replicaTime) implements FileTree {
         @Override
@@ -56,8 +63,22 @@ final class MemoryHomes implements AccountFiles {
         stored.put(key, text.getBytes(StandardCharsets.UTF_8));
     }
 
+    private static String nameOf(AccountId account) {
+        return account.storageOwner().isPresent()
+                ? "course"
+                : account.originalName().value();
+    }
+
+    /// Renames the files and folders whose keys start with the prefix.
+    void move(String from, String to) {
+        for (String key : List.copyOf(stored.keySet()))
+            if (key.startsWith(from)) stored.put(to + key.substring(from.length()), stored.remove(key));
+        for (String key : List.copyOf(folders))
+            if (key.startsWith(from) && folders.remove(key)) folders.add(to + key.substring(from.length()));
+    }
+
     private String key(AccountId account, HomePath path) throws IOException {
-        String user = account.originalName().value();
+        String user = nameOf(account);
         if (down.contains(user)) throw new IOException("the node is down");
         if (moving.remove(user)) throw new FileFailure(FileFailure.Reason.UNAVAILABLE);
         return user + "/" + path.value();
@@ -65,21 +86,22 @@ final class MemoryHomes implements AccountFiles {
 
     @Override
     public FileTree readTree(AccountId account, HomePath folder, FileSource source) throws IOException {
-        String user = account.originalName().value();
+        String user = nameOf(account);
         if (replicas.containsKey(user) && source.equals(FileSource.HOME)) throw new IOException("the node is down");
-        String prefix = key(account, folder) + "/";
+        String prefix = key(account, folder) + (folder.isRoot() ? "" : "/");
         List<FileEntries.Item> entries = new ArrayList<>(extraEntries.getOrDefault(user, List.of()));
         stored.forEach((key, bytes) -> {
             if (key.startsWith(prefix))
                 entries.add(new FileEntries.Item(
                         entry(key.substring(prefix.length()), bytes.length), new ByteArrayInputStream(bytes)));
         });
-        if (entries.isEmpty()) throw new FileFailure(FileFailure.Reason.NOT_FOUND);
+        if (entries.isEmpty() && !folder.isRoot()) throw new FileFailure(FileFailure.Reason.NOT_FOUND);
         return new MemoryTree(entries.iterator(), Optional.ofNullable(replicas.get(user)));
     }
 
     @Override
     public Added addTree(AccountId account, HomePath folder, FileEntries entries) throws IOException {
+        if (full.contains(nameOf(account))) throw new FileFailure(FileFailure.Reason.OVER_QUOTA);
         int before = stored.size();
         int kept = 0;
         for (var next = entries.next(); next.isPresent(); next = entries.next())
@@ -93,6 +115,9 @@ final class MemoryHomes implements AccountFiles {
 
     @Override
     public FileEntry describe(AccountId account, HomePath path, FileSource source) throws IOException {
+        String key = key(account, path);
+        if (folders.contains(key) || stored.keySet().stream().anyMatch(it -> it.startsWith(key + "/")))
+            return entry(path.name(), 0);
         return entry(path.name(), read(account, path, source).available());
     }
 
@@ -101,6 +126,7 @@ final class MemoryHomes implements AccountFiles {
             throws IOException, InterruptedException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         content.writeTo(out);
+        if (full.contains(nameOf(account))) throw new FileFailure(FileFailure.Reason.OVER_QUOTA);
         if (!replace && stored.containsKey(key(account, path))) throw new FileFailure(FileFailure.Reason.EXISTS);
         stored.put(key(account, path), out.toByteArray());
     }
@@ -113,23 +139,32 @@ final class MemoryHomes implements AccountFiles {
     }
 
     @Override
-    public Page list(AccountId account, HomePath folder, FileSource source, String after, int limit) {
-        throw new UnsupportedOperationException();
+    public Page list(AccountId account, HomePath folder, FileSource source, String after, int limit)
+            throws IOException {
+        String root = key(account, folder);
+        return new Page(
+                stored.keySet().stream()
+                        .filter(it -> it.startsWith(root))
+                        .map(it -> entry(it.split("/", 3)[1], 0))
+                        .distinct()
+                        .toList(),
+                Optional.empty());
     }
 
     @Override
-    public void createFolder(AccountId account, HomePath folder) {
-        throw new UnsupportedOperationException();
+    public void createFolder(AccountId account, HomePath folder) throws IOException {
+        folders.add(key(account, folder));
     }
 
     @Override
-    public void rename(AccountId account, HomePath from, HomePath to) {
-        throw new UnsupportedOperationException();
+    public void rename(AccountId account, HomePath from, HomePath to) throws IOException {
+        move(key(account, from), key(account, to));
     }
 
     @Override
-    public void delete(AccountId account, HomePath path) {
-        throw new UnsupportedOperationException();
+    public void delete(AccountId account, HomePath path) throws IOException {
+        String prefix = key(account, path) + "/";
+        stored.keySet().removeIf(it -> it.startsWith(prefix));
     }
 
     @Override

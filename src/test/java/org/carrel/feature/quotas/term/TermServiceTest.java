@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests which users and files are deleted at the end of a term.
 class TermServiceTest {
     private static final UserId ADA = new UserId("ada");
-    private static final TermSelection STATS = new TermSelection("stats", Set.of(), false);
+    private static final TermSelection STATS = new TermSelection("stats", Set.of());
     private static final Lineage EARLIER = Lineage.parse("home,a:1");
     private static final Lineage ARCHIVED = EARLIER.next("a");
 
@@ -58,7 +58,7 @@ class TermServiceTest {
         add("boss", "stats", "admin");
         add("cleo", "stats", "students");
         add("other", "students");
-        assertThat(terms.preview(new TermSelection("stats", Set.of("students", "admin"), false))
+        assertThat(terms.preview(new TermSelection("stats", Set.of("students", "admin")))
                         .members())
                 .map(it -> it.user() + " " + Objects.requireNonNullElse(it.keptBecause(), "is removed"))
                 .containsExactly(
@@ -241,12 +241,12 @@ class TermServiceTest {
     }
 
     @Test
-    void a_user_who_stores_collected_assignments_is_removed_only_on_request() throws Exception {
+    void a_user_with_the_only_copy_of_collected_assignments_is_kept() throws Exception {
         AccountId ada = add("ada", "stats");
         fixture.collectors.add(ada);
         assertThatThrownBy(() -> terms.remove(STATS, ada, false)).hasMessageContaining("collected assignments");
-        assertThat(terms.remove(new TermSelection("stats", Set.of(), true), ada, false))
-                .isEqualTo(ADA);
+        fixture.collectors.clear();
+        assertThat(terms.remove(STATS, ada, false)).isEqualTo(ADA);
     }
 
     @Test
