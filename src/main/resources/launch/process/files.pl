@@ -10,6 +10,7 @@ use IO::Handle;
 use POSIX ();
 
 my ($CHUNK_BYTES, $SYNC_BYTES, $MAX_PATH_BYTES, $MAX_LARGEST) = (64 << 10, 64 << 20, 4095, 20);
+my $MAX_CHANGED_FOLDERS = 100;
 my ($O_PATH, $O_TMPFILE) = (0x200000, 0x400000 | O_DIRECTORY);
 my ($AT_FDCWD, $AT_SYMLINK_FOLLOW, $RENAME_NOREPLACE) = (-100, 0x400, 1);
 
@@ -20,7 +21,7 @@ my ($LINKAT, $RENAMEAT2) = length(pack 'p', undef) == 8 ? @{ $SYSCALLS{ (POSIX::
 my %REASONS = (
   ENOENT => 'NOT_FOUND', EEXIST => 'EXISTS', EACCES => 'DENIED', EPERM => 'DENIED', EROFS => 'DENIED',
   ELOOP => 'WRONG_TYPE', ENOTDIR => 'WRONG_TYPE', EISDIR => 'WRONG_TYPE', EINVAL => 'WRONG_TYPE',
-  EXDEV => 'WRONG_TYPE', ENOSPC => 'DISK_FULL', EDQUOT => 'OVER_QUOTA',
+  EXDEV => 'WRONG_TYPE', ENOSPC => 'DISK_FULL', EDQUOT => 'OVER_QUOTA', ENOTEMPTY => 'IN_USE', EBUSY => 'IN_USE',
 );
 
 my ($access, %roots) = @ARGV;
@@ -72,9 +73,28 @@ sub enter {
   return chdir $folder;
 }
 
+# A new name survives a power cut only after its folder has been flushed.
+my %changed_folders;
+
+sub flush_changed_folders {
+  for my $folder (values %changed_folders) {
+    $folder->sync or $!{EINVAL} or fail(); # Some network file systems cannot flush a folder.
+    progress();
+  }
+  %changed_folders = ();
+}
+
+sub mark_folder_changed {
+  flush_changed_folders() if keys %changed_folders >= $MAX_CHANGED_FOLDERS;
+  if (sysopen(my $folder, '.', O_RDONLY)) { $changed_folders{ join ' ', (stat $folder)[0, 1] } = $folder }
+}
+
 sub create_and_enter {
   for my $name (@_) {
-    enter($name) or $!{ENOENT} && (mkdir $name or $!{EEXIST}) && enter($name) or fail();
+    next if enter($name);
+    $!{ENOENT} && (mkdir $name or $!{EEXIST}) or fail();
+    mark_folder_changed();
+    enter($name) or fail();
   }
 }
 
@@ -318,7 +338,7 @@ sub write_file {
   } else {
     name_file($file, $name) or fail();
   }
-  if (sysopen(my $folder, '.', O_RDONLY)) { $folder->sync }
+  mark_folder_changed();
   return;
 }
 
@@ -339,6 +359,7 @@ sub add_entry {
   utime time, $modified, $file;
   my $was_added = name_file($file, $name) or $!{EEXIST} or fail();
   discard_temporary();
+  mark_folder_changed();
   return $was_added;
 }
 
@@ -362,6 +383,7 @@ sub create_folder {
   my $name = pop @names // fail('EXISTS');
   create_and_enter(@names);
   mkdir $name or fail();
+  mark_folder_changed();
   return;
 }
 
@@ -371,6 +393,7 @@ sub rename_entry {
   my $name = enter_parent($from);
   my $folder = open_folder('.') or fail();
   rename_without_replacing(path_of($folder) . "/$name", enter_parent($to)) or fail();
+  mark_folder_changed();
   return;
 }
 
@@ -409,7 +432,9 @@ binmode $_ for \*STDIN, \*STDOUT;
 $SIG{PIPE} = 'IGNORE';
 my @result = eval {
   my ($operation, @arguments) = split /\0/, (receive_frame())[1], -1;
-  ($OPERATIONS{$access}{$operation} // fail('DENIED'))->(@arguments);
+  my @fields = ($OPERATIONS{$access}{$operation} // fail('DENIED'))->(@arguments);
+  flush_changed_folders();
+  @fields;
 };
 chomp(my $failure = $@);
 discard_temporary();

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.base.file.Durable;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.HomeLabel.Transfer;
 import org.carrel.domain.home.StoredCopy;
@@ -91,14 +92,6 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
             exec find "$1" -mindepth 1 -type d -empty -delete
             """;
 
-    /// A script that flushes the newly transferred files to disk. Unchanged files need no flush, because they are
-    /// hard links to files from an earlier transfer. If there are many new files, the script flushes the whole file
-    /// system, which is much faster.
-    private static final String FLUSH = """
-            [ "$(find "$1" -xdev -type f -links 1 | head -n 200 | wc -l)" -lt 200 ] || exec sync --file-system "$1"
-            exec find "$1" -xdev -type f -links 1 -readable -exec sync {} +
-            """;
-
     @Override
     public Optional<String> transferProblem() {
         return installationProblem();
@@ -172,7 +165,7 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
                     && HomesDirectory.content(incoming) == Content.EMPTY)
                 throw new IOException("the home directory of " + user
                         + " is empty, so Carrel kept the existing replica instead of overwriting it");
-            replica.run(FLUSH, incoming);
+            Durable.flushTrees(List.of(replica.root()));
             homes.commit(previous, label.with(transfer.withMissing(missing)), transfer.at());
         } finally {
             replica.delete(incoming);
@@ -197,7 +190,7 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
                         missing);
             replica.run(DELETE_EMPTY_FOLDERS, returned);
             if (HomesDirectory.content(returned) == Content.EMPTY) return Optional.empty();
-            replica.run(FLUSH, returned);
+            Durable.flushTrees(List.of(replica.root()));
             return Optional.of(HomesDirectory.moveInto(home, returned, folder));
         } finally {
             replica.delete(returned);

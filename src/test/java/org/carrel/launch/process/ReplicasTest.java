@@ -25,6 +25,7 @@ import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.storage.ReplicaFiles;
+import org.carrel.support.LoopDisk;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +107,17 @@ class ReplicasTest {
     private boolean returned() throws Exception {
         return between((files, from, to) -> files.receiveIntoFolder(ADA, "from n1", FAST, from, to))
                 .isPresent();
+    }
+
+    @Test
+    @Needs({RSYNC, Needs.Thing.ROOT, Needs.Thing.LOOP_DEVICE})
+    void new_files_in_a_replica_survive_a_power_cut_even_if_they_are_hard_links() throws Exception {
+        Files.createLink(home.resolve("link"), Files.writeString(home.resolve("thesis"), "work"));
+        try (LoopDisk disk = new LoopDisk(replica)) {
+            copy();
+            disk.cutPower();
+            assertThat(replica.resolve("files").resolve("thesis")).hasContent("work");
+        }
     }
 
     @Test

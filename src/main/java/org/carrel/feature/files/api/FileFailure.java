@@ -10,6 +10,8 @@ public final class FileFailure extends IOException {
         DENIED("the permissions of the file or folder do not allow this"),
         /// For example, the path leads through a link, or a folder is read as a file.
         WRONG_TYPE("this is not possible with a file, folder or link of this type"),
+        /// NFS keeps a deleted file under another name while it is open, so its folder cannot be deleted.
+        IN_USE("a running program still has a file in this folder open; close the file or stop the session first"),
         OVER_QUOTA("this would exceed the disk quota; delete some files and try again"),
         DISK_FULL("the disk is full; delete some files or ask an administrator"),
         /// The node is unreachable or busy, or the home is being moved. A later attempt may succeed.

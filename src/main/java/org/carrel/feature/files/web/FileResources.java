@@ -130,7 +130,7 @@ public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Pr
         int status = switch (failure.reason()) {
             case DENIED -> 403;
             case NOT_FOUND -> 404;
-            case EXISTS, WRONG_TYPE, UNSUPPORTED -> 409;
+            case EXISTS, WRONG_TYPE, IN_USE, UNSUPPORTED -> 409;
             case OVER_QUOTA, DISK_FULL -> 413;
             case UNAVAILABLE -> 503;
         };

@@ -32,6 +32,8 @@ import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.support.LoopDisk;
+import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +163,19 @@ class AccountFilesTest {
         assertThat(home.resolve("to/a")).hasContent("mine");
         assertThat(home.resolve("to/sub/b")).hasContent("new");
         assertThat(home.resolve("other")).isEmptyDirectory();
+    }
+
+    @Test
+    @Needs({Needs.Thing.ROOT, Needs.Thing.LOOP_DEVICE})
+    void an_added_tree_survives_a_power_cut() throws Exception {
+        Files.writeString(Files.createDirectories(home.resolve("from/sub")).resolve("a"), "work");
+        try (LoopDisk disk = new LoopDisk(home.resolve("disk"))) {
+            try (var tree = files.readTree(ada, path("from"), HOME)) {
+                files.addTree(ada, path("disk/to"), tree);
+            }
+            disk.cutPower();
+            assertThat(home.resolve("disk/to/sub/a")).hasContent("work");
+        }
     }
 
     @Test
