@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.carrel.base.file.MountPoints;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
@@ -254,10 +255,11 @@ final class Cgroups {
         return mount;
     }
 
-    Enrollment create(SessionId id, ResourceLimits limits) {
+    Enrollment create(SessionId id, ResourceLimits limits, Path home) throws IOException {
         if (scopes.isPresent())
             return new Enrollment(
-                    scopes.get().commandPrefix(id, limits),
+                    scopes.get()
+                            .commandPrefix(id, limits, ShutdownOrder.unitsToKeep(MountPoints.types(), home.toString())),
                     SystemdScopes.TIMEOUT,
                     List.of(scopes.get().group(id).resolve("cgroup.procs")));
         List<Path> procsFiles = new ArrayList<>();

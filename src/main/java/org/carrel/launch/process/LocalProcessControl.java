@@ -123,7 +123,7 @@ final class LocalProcessControl implements ProcessControl {
             FileOwner owner = account.owner();
             sessionDirectory.initialize(owner, gateway, apart, job.files());
             ports.ifPresent(PrivatePorts::update);
-            Cgroups.Enrollment enrollment = cgroups.create(job.id(), job.limits());
+            Cgroups.Enrollment enrollment = cgroups.create(job.id(), job.limits(), home);
             try {
                 List<String> named = apart && !hasSystemEntry(account, home)
                         ? names.prepare(sessionDirectory, account.withHome(home))

@@ -61,7 +61,8 @@ record SystemdScopes(Path group, Optional<Path> user) {
     /// The property `Before` names a systemd target. When the machine shuts down, systemd stops Carrel, then that
     /// target, and then the sessions. Carrel therefore does not see the sessions die. Naming Carrel's service
     /// instead could cause a deadlock between a session that is starting and a service that is stopping.
-    List<String> commandPrefix(SessionId id, ResourceLimits limits) {
+    /// @param unitsToKeep the system units that a shutdown stops only after the session
+    List<String> commandPrefix(SessionId id, ResourceLimits limits, List<String> unitsToKeep) {
         List<String> arguments = new ArrayList<>();
         user.ifPresent(runtime -> arguments.addAll(List.of("/usr/bin/env", "XDG_RUNTIME_DIR=" + runtime)));
         arguments.add(RUN);
@@ -77,6 +78,9 @@ record SystemdScopes(Path group, Optional<Path> user) {
                 "--property=Delegate=yes",
                 "--property=Before=" + (user.isPresent() ? USER_TARGET : SYSTEM_TARGET),
                 "--property=TasksMax=" + Cgroups.MAX_PROCESSES));
+        // systemd-run removes one level of backslashes.
+        if (user.isEmpty())
+            for (String unit : unitsToKeep) arguments.add("--property=After=" + unit.replace("\\", "\\\\"));
         if (limits.memoryBytes() > 0)
             arguments.addAll(List.of("--property=MemoryMax=" + limits.memoryBytes(), "--property=MemorySwapMax=0"));
         if (limits.cpuShare() > 0) arguments.add("--property=CPUWeight=" + Cgroups.weight(limits));

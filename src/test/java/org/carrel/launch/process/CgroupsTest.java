@@ -130,7 +130,7 @@ class CgroupsTest {
     @Needs(Thing.CGROUPS)
     void removing_a_cgroup_waits_for_an_exiting_process() throws Exception {
         Cgroups cgroups = Cgroups.ofThisMachine();
-        Path joins = cgroups.create(ID, LIMITS).procsFiles().getFirst();
+        Path joins = cgroups.create(ID, LIMITS, temporary).procsFiles().getFirst();
         Process dying = new ProcessBuilder(
                         "/bin/sh", "-c", "echo $$ > \"$1\"; echo in; read word", "sh", joins.toString())
                 .start();
@@ -170,7 +170,7 @@ class CgroupsTest {
         group("");
         Path session = group("carrel/" + ID);
         for (Path each : List.of(session, session.getParent())) SessionDirectory.chmod(each, 0700);
-        cgroupsV2("/").create(ID, LIMITS);
+        cgroupsV2("/").create(ID, LIMITS, temporary);
         for (Path each : List.of(session, session.getParent()))
             assertThat((int) Files.getAttribute(each, "unix:mode") & 0777).isEqualTo(0711);
     }
@@ -182,7 +182,7 @@ class CgroupsTest {
         Path group = Files.createDirectories(temporary.resolve("carrel").resolve(ID.value()));
         for (String file : List.of("memory.max", "memory.swap.max", "pids.max", "cpu.weight", "cpu.max"))
             Files.createFile(group.resolve(file));
-        assertThat(cgroupsV2("/carrel.service").create(ID, LIMITS).procsFiles())
+        assertThat(cgroupsV2("/carrel.service").create(ID, LIMITS, temporary).procsFiles())
                 .containsExactly(group.resolve("cgroup.procs"));
         assertThat(temporary.resolve("carrel/cgroup.subtree_control")).hasContent("+memory +pids +cpu");
         assertThat(group.resolve("memory.max")).hasContent(Long.toString(LIMITS.memoryBytes()));
@@ -199,14 +199,14 @@ class CgroupsTest {
         group("lab");
         group("lab/people", "16");
         group("lab/people/carrel", "17");
-        assertThat(cgroupsV2("/lab/people/carrel").create(ID, LIMITS).procsFiles())
+        assertThat(cgroupsV2("/lab/people/carrel").create(ID, LIMITS, temporary).procsFiles())
                 .containsExactly(temporary.resolve("lab/carrel/" + ID + "/cgroup.procs"));
     }
 
     @Test
     void the_real_root_cgroup_may_contain_both_processes_and_limited_groups() throws Exception {
         Files.delete(group("", "1", "17").resolve("cgroup.type"));
-        assertThat(cgroupsV2("/").create(ID, LIMITS).procsFiles())
+        assertThat(cgroupsV2("/").create(ID, LIMITS, temporary).procsFiles())
                 .containsExactly(temporary.resolve("carrel/" + ID + "/cgroup.procs"));
     }
 
@@ -256,14 +256,17 @@ class CgroupsTest {
         group("");
         group("system.slice/carrel.service", "17");
         Files.createDirectories(temporary.resolve("run/systemd/system"));
-        Cgroups.Enrollment way = cgroupsV2("/system.slice/carrel.service").create(ID, LIMITS);
+        Cgroups.Enrollment way = cgroupsV2("/system.slice/carrel.service").create(ID, LIMITS, temporary);
         assertThat(way.procsFiles())
                 .containsExactly(temporary.resolve("carrel.slice/carrel-" + ID + ".scope/cgroup.procs"));
         assertThat(way.commandPrefix())
                 .startsWith("/usr/bin/systemd-run", "--scope")
                 .as("else a session's start and Carrel's end would wait for each other")
                 .noneMatch(word -> word.contains("carrel.service"))
-                .contains("--property=MemoryMax=" + LIMITS.memoryBytes(), "--property=TasksMax=2048")
+                .contains(
+                        "--property=MemoryMax=" + LIMITS.memoryBytes(),
+                        "--property=TasksMax=2048",
+                        "--property=After=network.target")
                 .endsWith("--");
         assertThat(temporary.resolve("carrel"))
                 .as("systemd's groups are its own")
@@ -350,14 +353,14 @@ class CgroupsTest {
         Files.createDirectories(temporary.resolve("run/systemd/system"));
         Files.createDirectories(temporary.resolve("run/user/1000/systemd/private"));
         List<String> own = List.of("0::/user.slice/user-1000.slice/session-3.scope");
-        assertThat(Cgroups.find(temporary, own, machine(1000)).create(ID, LIMITS))
+        assertThat(Cgroups.find(temporary, own, machine(1000)).create(ID, LIMITS, temporary))
                 .as("it would take the sessions along when they sign out")
                 .isEqualTo(Cgroups.Enrollment.NONE);
         assertThat(Cgroups.problem(temporary, own, machine(1000)))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("`loginctl enable-linger ada`"));
         Files.createDirectories(temporary.resolve("linger/ada"));
         assertThat(Cgroups.find(temporary, own, machine(1000))
-                        .create(ID, LIMITS)
+                        .create(ID, LIMITS, temporary)
                         .commandPrefix())
                 .startsWith("/usr/bin/env", "XDG_RUNTIME_DIR=" + temporary.resolve("run/user/1000"))
                 .contains("--user");
@@ -373,9 +376,9 @@ class CgroupsTest {
     }
 
     @Test
-    void without_a_hierarchy_that_can_be_written_there_are_no_groups() {
+    void without_a_hierarchy_that_can_be_written_there_are_no_groups() throws IOException {
         Cgroups cgroups = Cgroups.find(temporary.resolve("nothing"), List.of(), machine(0));
-        assertThat(cgroups.create(ID, LIMITS)).isEqualTo(Cgroups.Enrollment.NONE);
+        assertThat(cgroups.create(ID, LIMITS, temporary)).isEqualTo(Cgroups.Enrollment.NONE);
         assertThat(cgroups.limitsMemory()).isFalse();
     }
 
