@@ -2,9 +2,11 @@ package org.carrel.base.file;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,6 +28,15 @@ public final class WriteFault {
         return failed instanceof FileSystemException disk && disk.getReason() != null
                 ? String.valueOf(disk.getReason())
                 : String.valueOf(failed.getMessage());
+    }
+
+    /// Returns the path and the reason. The JDK's message for a denied access is only the path.
+    public static String describe(IOException failed) {
+        return switch (failed) {
+            case AccessDeniedException denied -> denied.getFile() + ": permission denied";
+            case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
+            default -> String.valueOf(failed.getMessage());
+        };
     }
 
     /// Creates the exception that tells a user that a change could not be saved.

@@ -17,6 +17,7 @@ import org.carrel.base.AlertType;
 import org.carrel.base.KeyedPermits;
 import org.carrel.base.file.FileTimeoutException;
 import org.carrel.base.file.FileTimeouts;
+import org.carrel.base.file.WriteFault;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
@@ -54,6 +55,7 @@ final class LocalUserFiles implements UserFiles {
     private final Optional<SessionAccounts> accounts;
     private final FileOwner self;
     private final HomesStorage storage;
+    private final Optional<StorageTrialWatch> trial;
     private final Optional<WrongOwners> wrongOwners;
     private final HomesDirectory directory;
     private final LocalHomeFiles homes;
@@ -79,6 +81,7 @@ final class LocalUserFiles implements UserFiles {
         this.accounts = uids.map(kept -> new SessionAccounts(directories.accounts(), kept, directories.homes()));
         this.self = self;
         this.storage = new HomesStorage(directories);
+        this.trial = uids.map(_ -> new StorageTrialWatch(directories));
         this.wrongOwners = uids.map(assigned -> new WrongOwners(directories, assigned));
         this.directory =
                 new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner, this::homePath, timeouts);
@@ -89,6 +92,7 @@ final class LocalUserFiles implements UserFiles {
 
     void openIfAvailable() {
         uids.ifPresent(Uids::readCopy);
+        trial.ifPresent(StorageTrialWatch::refresh);
         try {
             timed(directories.homes(), START_TIMEOUT, this::openAndRemember);
         } catch (IOException unavailable) {
@@ -184,7 +188,7 @@ final class LocalUserFiles implements UserFiles {
         try {
             owner(job.user()); // Cache the uid now, in case the disk becomes unavailable later.
         } catch (IOException e) {
-            throw new LaunchException("could not determine a uid for " + job.user() + ": " + e.getMessage(), e);
+            throw new LaunchException("could not determine a uid for " + job.user() + ": " + WriteFault.describe(e), e);
         }
         if (!job.directory().isEmpty()) {
             Path directory = Path.of(job.directory());
@@ -224,7 +228,8 @@ final class LocalUserFiles implements UserFiles {
                     unavailable.getMessage());
             return sessionDirectory.tmp();
         } catch (IOException e) {
-            throw new LaunchException("could not create the home directory of " + user + ": " + e.getMessage(), e);
+            throw new LaunchException(
+                    "could not create the home directory of " + user + ": " + WriteFault.describe(e), e);
         }
     }
 
@@ -235,7 +240,7 @@ final class LocalUserFiles implements UserFiles {
         } catch (FileTimeoutException | HomesStorage.Unavailable unavailable) {
             throw new LaunchException(String.valueOf(unavailable.getMessage()), unavailable);
         } catch (IOException e) {
-            throw new LaunchException(path + " is not accessible: " + e.getMessage(), e);
+            throw new LaunchException(path + " is not accessible: " + WriteFault.describe(e), e);
         }
     }
 
@@ -271,6 +276,17 @@ final class LocalUserFiles implements UserFiles {
 
     @Override
     public Optional<Alert> storageProblem() throws IOException {
+        trial.ifPresent(StorageTrialWatch::refresh);
+        Optional<Alert> refusal = trial.flatMap(StorageTrialWatch::problem);
+        try {
+            return identityOrOwnerProblem().or(() -> refusal);
+        } catch (IOException denied) {
+            if (refusal.isEmpty()) throw denied;
+            return refusal;
+        }
+    }
+
+    private Optional<Alert> identityOrOwnerProblem() throws IOException {
         if (!isRefused && ownerProblem.isEmpty()) return Optional.empty();
         try {
             timed(directories.homes(), START_TIMEOUT, () -> open() && checkOwners());
@@ -284,7 +300,9 @@ final class LocalUserFiles implements UserFiles {
 
     boolean isIdle() {
         // A sleeping starter reports no problems.
-        return timeouts.hungPaths(Duration.ZERO).isEmpty() && ownerProblem.isEmpty();
+        return timeouts.hungPaths(Duration.ZERO).isEmpty()
+                && ownerProblem.isEmpty()
+                && trial.flatMap(StorageTrialWatch::problem).isEmpty();
     }
 
     /// Returns the uid and gid with which the user's sessions run.

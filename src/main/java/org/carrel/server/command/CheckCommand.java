@@ -36,6 +36,7 @@ import org.carrel.launch.UserHomes;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.HomesStorage;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.launch.process.StorageTrial;
 import org.carrel.launch.process.WrongOwners;
 import org.carrel.server.EngineProvider;
 import org.carrel.server.FeatureSet;
@@ -202,6 +203,17 @@ public final class CheckCommand implements Callable<Integer> {
 
     private static Optional<String> storageProblem(Settings settings) throws InterruptedException {
         try {
+            Optional<String> problem = identityOrOwnerProblem(settings);
+            Optional<Path> shared = settings.storage().sharedHomes();
+            if (problem.isPresent() || shared.isEmpty() || !Privileges.isRoot()) return problem;
+            return StorageTrial.run(shared.get()).map(StorageTrial.Failure::message);
+        } catch (IOException | IllegalArgumentException failed) {
+            return Optional.of("could not check the home directories: " + failed.getMessage());
+        }
+    }
+
+    private static Optional<String> identityOrOwnerProblem(Settings settings) throws IOException, InterruptedException {
+        try {
             Directories directories = PrivilegedStartup.directories(settings);
             Optional<String> refusal = new HomesStorage(directories).problem();
             if (refusal.isPresent() || !Privileges.isRoot())
@@ -210,9 +222,8 @@ public final class CheckCommand implements Callable<Integer> {
                     .problem()
                     .map(alert -> alert.what() + "; " + alert.next());
         } catch (AccessDeniedException onlyForRoot) {
+            // If the file server denies root too, the trial says so.
             return Optional.empty();
-        } catch (IOException | IllegalArgumentException failed) {
-            return Optional.of("could not check the home directories: " + failed.getMessage());
         }
     }
 

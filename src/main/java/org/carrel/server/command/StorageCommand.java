@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.Alert;
 import org.carrel.cli.CommandEnvironment;
+import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.launch.UserHomes;
 import org.carrel.launch.process.Directories;
@@ -19,7 +20,7 @@ import org.carrel.server.host.Privileges;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Implements `carrel storage`, which checks the homes directory, accepts new storage and repairs owners.
+/// Implements `carrel storage`, which checks the homes directory, moves it, accepts new storage and repairs owners.
 @Command(
         name = "storage",
         description = {
@@ -27,7 +28,13 @@ import picocli.CommandLine.Option;
                     + " their users. The exit status is 1 if they are not, for example because a file system is not mounted.",
             "If you have replaced the storage on purpose, use --accept on each node. Carrel can keep running."
         },
-        footer = {"", "Example:", "  sudo carrel storage", "  sudo carrel storage --accept"})
+        footer = {
+            "",
+            "Example:",
+            "  sudo carrel storage",
+            "  sudo carrel storage --accept",
+            "  sudo carrel storage --move-to /srv/homes"
+        })
 public final class StorageCommand implements Callable<Integer> {
     @Option(
             names = "--config",
@@ -41,6 +48,12 @@ public final class StorageCommand implements Callable<Integer> {
     @Option(names = "--repair", description = "Give homes that belong to the wrong uid back to their users.")
     private boolean repair;
 
+    @Option(
+            names = "--move-to",
+            paramLabel = "DIR",
+            description = "Move the homes to shared storage, and set homes.shared. Carrel must be stopped.")
+    private Optional<Path> target = Optional.empty();
+
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
@@ -52,10 +65,22 @@ public final class StorageCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!(features.configuration(file).load() instanceof Loaded.Usable usable))
+        if (target.isPresent() && (accept || repair))
+            throw new IOException("--move-to cannot be combined with --accept or --repair");
+        Configuration configuration = features.configuration(file);
+        if (!(configuration.load() instanceof Loaded.Usable usable))
             throw new IOException("the settings file has errors; run `carrel check` to list them");
         Directories directories = PrivilegedStartup.directories(usable.settings());
         requireOwnerOf(directories.sessions());
+        if (target.isPresent()) {
+            new StorageMove(
+                            features,
+                            configuration.path(),
+                            usable.settings(),
+                            target.get().toAbsolutePath().normalize())
+                    .run(yes);
+            return 0;
+        }
         HomesStorage storage = new HomesStorage(directories);
         Optional<String> problem = storage.problem();
         if (problem.isPresent()) {

@@ -118,9 +118,14 @@ public final class StartupChecks {
     /// @param agent the agent's state directory
     public static boolean isInUse(Path agent) throws IOException {
         if (!Files.exists(agent.resolve(LOCK))) return false;
-        Optional<FileChannel> lock = LockFile.tryLock(agent.resolve(LOCK));
+        Optional<FileChannel> lock = tryLock(agent);
         if (lock.isPresent()) lock.get().close();
         return lock.isEmpty();
+    }
+
+    /// Takes the lock that a running Carrel holds, or returns empty if Carrel is running.
+    public static Optional<FileChannel> tryLock(Path agent) throws IOException {
+        return LockFile.tryLock(agent.resolve(LOCK));
     }
 
     private static void checkPortFree(Settings.Listen listen, OptionHints hints) throws IOException, StartException {

@@ -341,6 +341,71 @@ class HomesStorageTest {
         }
     }
 
+    @Test
+    @Needs(Needs.Thing.LOOP_DEVICE)
+    void moved_homes_keep_their_uids_and_survive_a_power_cut() throws Exception {
+        LocalUserFiles before = start(local);
+        save(before, local, ADA);
+        int ben = save(before, local, BEN);
+        try (LoopDisk disk = new LoopDisk(shared.homes())) {
+            shell("mkdir -p state/homes/.replica.ada state/homes/ada/.replica.x shared/.moving/homes/interrupted");
+            moveHomes();
+            disk.cutPower();
+            assertThat(shared.homes().toFile().list()).containsOnly("ada", "ben", ".labels", "uids", "lost+found");
+            assertThat(shared.homes().resolve("ben/notes")).hasContent("ben");
+            assertThat(shared.homes().resolve("ada/.replica.x")).exists();
+            assertThat(save(start(shared), shared, BEN)).isEqualTo(ben);
+            assertRefused(start(local));
+            assertThatThrownBy(this::moveHomes).hasMessageContaining("last used those in " + shared.homes());
+        }
+    }
+
+    @Test
+    void homes_are_not_moved_over_other_homes() throws Exception {
+        save(start(local), local, ADA);
+        shell("mkdir -p shared/ada");
+        assertThatThrownBy(this::moveHomes).hasMessageContaining("ada already exists");
+    }
+
+    @Test
+    void a_damaged_copy_of_the_homes_is_not_used() throws Exception {
+        save(start(local), local, ADA);
+        shell("""
+                mkdir -p shared/.moving; cp -a state/homes shared/.moving/
+                printf bad >shared/.moving/homes/ada/notes; touch -r state/homes/ada/notes shared/.moving/homes/ada/notes
+                """);
+        assertThatThrownBy(this::moveHomes).hasMessageContaining("ada/notes differs");
+        assertThat(new HomesStorage(local).problem()).isEmpty();
+        assertRefused(start(shared));
+    }
+
+    @Test
+    void homes_are_not_moved_under_a_running_session() throws Exception {
+        save(start(local), local, ADA);
+        shell("mkdir shared");
+        ProcessBuilder builder = new ProcessBuilder("cat");
+        builder.environment().put("HOME", local.homes().resolve("ada").toString());
+        Process session = builder.start();
+        try {
+            assertThatThrownBy(this::moveHomes).hasMessageContaining("process " + session.pid());
+        } finally {
+            session.destroy();
+        }
+    }
+
+    @Test
+    void a_local_disk_passes_the_trial_and_keeps_no_trace_of_it() throws Exception {
+        shell("mkdir -m 700 shared");
+        assertThat(StorageTrial.run(shared.homes())).isEmpty();
+        assertThat(shared.homes()).isEmptyDirectory();
+    }
+
+    private void moveHomes() throws Exception {
+        SharedHomesCopy copy = new SharedHomesCopy(local, shared.homes());
+        copy.check();
+        copy.run();
+    }
+
     private static void assertRefused(LocalUserFiles files) throws IOException {
         assertThatThrownBy(() -> files.awaitHome(request(ADA))).hasMessageContaining("are not available");
         assertThatThrownBy(files::present).isInstanceOf(HomesStorage.Unavailable.class);
