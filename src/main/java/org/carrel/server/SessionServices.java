@@ -13,6 +13,7 @@ import org.carrel.server.metrics.SessionMetricsRecorder;
 import org.carrel.session.AllowedOptions;
 import org.carrel.session.Authors;
 import org.carrel.session.Homes;
+import org.carrel.session.LaunchObserver;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.agent.Agent;
 import org.carrel.session.agent.PageErrorMonitor;
@@ -52,7 +53,12 @@ public final class SessionServices {
                 node.apps.launchers,
                 node.apps.kinds.kinds(),
                 time,
-                node.users.tokenProviders.addTo(extras).withAuthors(authors),
+                node.users
+                        .tokenProviders
+                        .addTo(extras)
+                        .with(
+                                authors,
+                                node.extensions.find(LaunchObserver.class).orElse(LaunchObserver.NONE)),
                 node.extensions.find(SessionFolders.class).orElse(SessionFolders.NONE),
                 node.users.statuses));
         node.apps.sources.enableCleanup(agent::appDirectoriesInUse);

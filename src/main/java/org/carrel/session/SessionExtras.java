@@ -16,14 +16,18 @@ public interface SessionExtras {
         return Authors.NONE;
     }
 
-    default SessionExtras withAuthors(Authors authors) {
-        record WithAuthors(SessionExtras others, Authors authors) implements SessionExtras {
+    default LaunchObserver observer() {
+        return LaunchObserver.NONE;
+    }
+
+    default SessionExtras with(Authors authors, LaunchObserver observer) {
+        record Combined(SessionExtras others, Authors authors, LaunchObserver observer) implements SessionExtras {
             @Override
             public Pieces of(Session session, App app, String path) {
                 return others.of(session, app, path);
             }
         }
-        return new WithAuthors(this, authors);
+        return new Combined(this, authors, observer);
     }
 
     /// @param environment additional variables; the app's own variables take precedence

@@ -31,6 +31,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.Failovers;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
@@ -63,6 +64,7 @@ import org.carrel.server.AppServices;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
+import org.carrel.server.HomeNodes;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.SessionServices;
@@ -70,7 +72,7 @@ import org.carrel.server.host.StateDirectory;
 import org.carrel.session.Homes;
 
 /// Tracks which node stores each user's home directory, moves homes between nodes, and keeps replicas of them.
-public final class HomesFeature implements Feature, StoredHomes {
+public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     /// How often a node checks its home directories if replication is off. A change to a user account triggers a
     /// check at once.
     private static final Duration CARETAKER_INTERVAL = Duration.ofMinutes(5);
@@ -192,7 +194,7 @@ public final class HomesFeature implements Feature, StoredHomes {
         Path directory = StateDirectory.HOME.in(node.settings);
         DiskReserve reserve = DiskReserve.of(node.apps.processLauncher.homesDirectory(), limits.freePercent());
         LocalReplicaService replicas = closer.add(new LocalReplicaService(
-                homes, id, copies, files, directory, limits, reserve, cluster.views, node.time));
+                homes, id, copies, files, directory, limits, reserve, cluster.views, node.time, additions(node)));
         Replicator replicator = closer.add(
                 new Replicator(homes, replicas, copies, files, id, limits, cluster.views, cluster.nodes, node.time));
         HomeReconciler caretaker =
@@ -211,7 +213,14 @@ public final class HomesFeature implements Feature, StoredHomes {
             NodeContext node, Closer closer, Views views, Optional<LocalHomes> homes, Optional<Replicator> replicator) {
         StoredCopies copies = node.apps.processLauncher.copies();
         HomeReconciler.Parts parts = new HomeReconciler.Parts(
-                node.settings.node().name(), homes, replicator, node.users.registry, copies, views, node.time);
+                node.settings.node().name(),
+                homes,
+                replicator,
+                node.users.registry,
+                copies,
+                views,
+                node.time,
+                additions(node));
         Duration interval = replicator
                 .flatMap(_ -> node.settings.of(ReplicaSettings.SECTION))
                 .map(Replicator::interval)
@@ -219,6 +228,10 @@ public final class HomesFeature implements Feature, StoredHomes {
         HomeReconciler caretaker = closer.add(new HomeReconciler(parts, interval));
         node.extensions.provide(AlertSource.class, caretaker);
         return caretaker;
+    }
+
+    private static HomeAdditions additions(NodeContext node) {
+        return node.extensions.find(HomeAdditions.class).orElse(HomeAdditions.UNWATCHED);
     }
 
     private static void addRoutes(NodeContext node, RunningNode running, Optional<HomeService> service) {
@@ -229,6 +242,15 @@ public final class HomesFeature implements Feature, StoredHomes {
         node.extensions.provide(Failovers.class, replicas);
         HomeResources resources = new HomeResources(service, replicas, nodes, views, node.users::canSignIn, node.audit);
         running.web().addRoutes(resources.routes());
+    }
+
+    @Override
+    public List<NodeName> otherHomeNodes(Settings settings) throws IOException {
+        return storedLocations(settings).entries().values().stream()
+                .map(HomeLocations.Entry::node)
+                .filter(node -> !node.equals(settings.node().name()))
+                .distinct()
+                .toList();
     }
 
     @Override

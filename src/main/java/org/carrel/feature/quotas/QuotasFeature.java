@@ -24,9 +24,11 @@ import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.homes.api.LastHomeNodes;
+import org.carrel.feature.quotas.disk.Baselines;
 import org.carrel.feature.quotas.disk.DiskBanners;
 import org.carrel.feature.quotas.disk.DiskCommand;
 import org.carrel.feature.quotas.disk.DiskLimits;
@@ -47,6 +49,7 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.UserServices;
+import org.carrel.session.LaunchObserver;
 import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;
 import org.carrel.web.page.Tab;
@@ -80,16 +83,20 @@ public final class QuotasFeature implements Feature {
         WorkspaceAllowance workspaces = new WorkspaceAllowance(node.apps::catalog, node.apps.kinds.traits(), use);
         node.extensions.provide(
                 WriteLimits.class, new UploadLimits(use, node.users.registry, meter, node.time, workspaces::bytesOf));
+        Baselines baselines = new Baselines(node.store, use, node.users.registry, meter, node.time);
+        node.extensions.provide(HomeAdditions.class, baselines);
+        node.extensions.provide(LaunchObserver.class, baselines::beforeLaunch);
         node.extensions.provide(Banners.Personal.class, new DiskBanners(use, node.time));
         node.extensions.provide(
                 RightsByName.class, name -> limits(node).byUser().containsKey(name));
         return running -> {
-            startQuotas(node, running, use, meter);
+            startQuotas(node, running, use, meter, baselines);
             startTerms(node, running, eraser);
         };
     }
 
-    private static void startQuotas(NodeContext node, RunningNode running, DiskUseService use, HomeMeter meter) {
+    private static void startQuotas(
+            NodeContext node, RunningNode running, DiskUseService use, HomeMeter meter, Baselines baselines) {
         running.web().addPages(pages(running.web().responses));
         running.web().addTab(Tab.admin("disk", 60));
         running.web().addRoutes(new DiskUseResources(use, meter, () -> allUsers(node.users)).routes());
@@ -101,7 +108,13 @@ public final class QuotasFeature implements Feature {
                 node.extensions.require(HomeLocator.class));
         Path homes = node.apps.processLauncher.homesDirectory();
         DiskMonitor monitor = node.closer.add(new DiskMonitor(new DiskMonitor.Parts(
-                use, meter, writers::find, running.cluster().sessions, homes.toFile()::getFreeSpace, node.time)));
+                use,
+                meter,
+                baselines,
+                writers::find,
+                running.cluster().sessions::stop,
+                homes.toFile()::getFreeSpace,
+                node.time)));
         node.extensions.provide(AlertSource.class, monitor);
         Runnable startIfNeeded = () -> {
             if (limits(node).hasAny()) monitor.start();

@@ -151,6 +151,8 @@ final class SessionStartup {
                     return user;
                 });
             }
+            if (homes.isPresent() && account(app, driver.runsAs(app, session.owner()), id) instanceof UserId user)
+                sessionExtras.observer().beforeLaunch(id, user);
             Launcher.Location location = launcher.locate(id, app, driver.endpointType(app));
             Endpoint endpoint = location.nodeEndpoint();
             Optional<SignOn> signOn = driver.signOn(app, session.owner());

@@ -12,6 +12,7 @@ import org.carrel.domain.home.HomeLabel.Transfer;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.launch.storage.ReplicaFiles;
 import org.carrel.launch.storage.StoredCopies;
 import org.slf4j.Logger;
@@ -25,7 +26,8 @@ record DivergedCopyReceiver(
         ReplicaFiles files,
         ReplicaList list,
         long bytesPerSecond,
-        InstantSource time) {
+        InstantSource time,
+        HomeAdditions additions) {
     private static final Logger log = LoggerFactory.getLogger(DivergedCopyReceiver.class);
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH.mm");
 
@@ -36,8 +38,8 @@ record DivergedCopyReceiver(
                 .owns(user, copies.find(user, StoredCopy.Kind.HOME).label()))
             throw new IOException("the home directory of " + user + " still belongs to another account");
         NodeName origin = offer.label().transfer().map(Transfer::from).orElse(sender);
-        Optional<String> folder =
-                files.receiveIntoFolder(user, folderName(origin, time.instant()), bytesPerSecond, in, out);
+        Optional<String> folder = additions.add(
+                user, () -> files.receiveIntoFolder(user, folderName(origin, time.instant()), bytesPerSecond, in, out));
         list.recordReturn(
                 user, sender, folder.map(name -> new ReplicaService.Returned(user, origin, time.instant(), name)));
         log.info(

@@ -112,8 +112,15 @@ final class HeldCopies {
 
     private void restoreLocally(StoredCopy held, Owner recipient) throws IOException, InterruptedException {
         String name = DivergedCopyReceiver.folderName(parts.me(), parts.time().instant());
-        Optional<String> folder = parts.copies()
-                .returnToUser(held, recipient, owners.current(recipient).orElseThrow(), name);
+        Optional<String> folder = parts.additions()
+                .add(
+                        recipient,
+                        () -> parts.copies()
+                                .returnToUser(
+                                        held,
+                                        recipient,
+                                        owners.current(recipient).orElseThrow(),
+                                        name));
         failures.remove(recipient);
         log.info(
                 "moved files back into a home directory after they had"

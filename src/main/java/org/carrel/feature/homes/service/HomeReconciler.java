@@ -26,6 +26,7 @@ import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.model.StoredCopyDecision;
 import org.carrel.feature.homes.model.StoredCopyDecision.Location;
 import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
@@ -74,7 +75,8 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
             Accounts accounts,
             StoredCopies copies,
             Views views,
-            InstantSource time) {}
+            InstantSource time,
+            HomeAdditions additions) {}
 
     /// @param interval the time between checks. A change to an account or to a home directory's location triggers
     ///     an earlier check

@@ -27,6 +27,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.launch.storage.ReplicaFiles;
@@ -90,7 +91,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
             ReplicaLimits limits,
             DiskReserve reserve,
             Views views,
-            InstantSource time) {
+            InstantSource time,
+            HomeAdditions additions) {
         this.homes = homes;
         this.registry = homes.registry();
         this.me = me;
@@ -102,7 +104,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         this.bytesPerSecond = limits.bytesPerSecond();
         this.views = views;
         this.time = time;
-        this.divergedCopies = new DivergedCopyReceiver(registry, copies, files, list, bytesPerSecond, time);
+        this.divergedCopies = new DivergedCopyReceiver(registry, copies, files, list, bytesPerSecond, time, additions);
         this.pruning = new PeriodicTask("snapshots", "delete old snapshots", PRUNE_EVERY, stored::pruneAll);
     }
 

@@ -30,7 +30,6 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
-import org.carrel.session.Sessions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,10 +53,15 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
     public record Parts(
             DiskUseService use,
             HomeMeter meter,
+            Baselines baselines,
             Supplier<Map<UserId, Set<SessionId>>> writers,
-            Sessions sessions,
+            Stopper sessions,
             LongSupplier freeBytes,
             InstantSource time) {}
+
+    public interface Stopper {
+        void stop(SessionId session, End reason) throws InterruptedException;
+    }
 
     private record Result(UserId user, HomeWatch.Attempt attempt, OptionalLong bytes, Instant ended) {}
 
@@ -114,7 +118,12 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
             UserId user = entry.getKey();
             Optional<HomeWatch.Attempt> due = parts.use()
                     .limitOf(user)
-                    .map(limit -> new HomeWatch.Attempt(writers.getOrDefault(user, Set.of()), limit, freeBytes, now))
+                    .map(limit -> new HomeWatch.Attempt(
+                            writers.getOrDefault(user, Set.of()),
+                            limit,
+                            freeBytes,
+                            now,
+                            parts.baselines().lastAddition(user)))
                     .filter(entry.getValue()::isDue);
             if (due.isPresent() && measuring.add(user)) Threads.start("measure-home", () -> measure(user, due.get()));
         }
@@ -143,7 +152,12 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
     private void apply(Result result) throws InterruptedException {
         measuring.remove(result.user());
         HomeWatch watch = Objects.requireNonNull(watches.get(result.user()));
-        for (SessionId session : watch.complete(result.attempt(), result.bytes(), result.ended()))
+        for (SessionId session : result.attempt().sessions())
+            parts.baselines().takeStart(session).ifPresent(baseline -> watch.lowerBaseline(session, baseline));
+        OptionalLong bytes = parts.baselines().overlapsAddition(result.user(), result.attempt())
+                ? OptionalLong.empty()
+                : result.bytes();
+        for (SessionId session : watch.complete(result.attempt(), bytes, result.ended()))
             parts.sessions().stop(session, reason(result.attempt().limitBytes()));
     }
 

@@ -2,11 +2,13 @@ package org.carrel.feature.quotas.disk;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.domain.session.SessionId;
 
@@ -28,11 +30,19 @@ final class HomeWatch {
     /// One attempt to measure the home.
     /// @param sessions the sessions that were running when the attempt started
     /// @param freeBytes the free space on the disk when the attempt started
-    record Attempt(Set<SessionId> sessions, long limitBytes, long freeBytes, Instant started) {}
+    /// @param lastAddition when Carrel last added files to the home
+    record Attempt(Set<SessionId> sessions, long limitBytes, long freeBytes, Instant started, Instant lastAddition) {}
 
-    /// The smallest size that the home has had during each session.
-    private final Map<SessionId, Long> baselines = new HashMap<>();
-    private Attempt last = new Attempt(Set.of(), 0, 0, Instant.EPOCH);
+    /// The smallest size that the home has had during a session.
+    record Baseline(long bytes, long limitBytes, Instant lastAddition) {
+        /// A session must not be stopped for what an earlier quota allowed, or for files that Carrel added.
+        boolean appliesTo(Attempt attempt) {
+            return limitBytes == attempt.limitBytes() && lastAddition.equals(attempt.lastAddition());
+        }
+    }
+
+    private final Map<SessionId, Baseline> baselines = new HashMap<>();
+    private Attempt last = new Attempt(Set.of(), 0, 0, Instant.EPOCH, Instant.EPOCH);
     private Duration took = Duration.ZERO;
     private long bytes;
 
@@ -46,7 +56,9 @@ final class HomeWatch {
     }
 
     boolean isDue(Attempt next) {
-        if (!next.sessions().equals(last.sessions()) || next.limitBytes() != last.limitBytes()) return true;
+        if (!next.sessions().equals(last.sessions())
+                || next.limitBytes() != last.limitBytes()
+                || !next.lastAddition().equals(last.lastAddition())) return true;
         Duration pause = Duration.between(last.started(), next.started()).minus(took);
         if (pause.compareTo(INTERVAL) >= 0 && pause.compareTo(took.multipliedBy(REGULAR_PAUSE_FACTOR)) >= 0)
             return true;
@@ -61,21 +73,26 @@ final class HomeWatch {
     /// @param measuredBytes empty if the attempt failed
     /// @return the sessions to stop
     Set<SessionId> complete(Attempt attempt, OptionalLong measuredBytes, Instant ended) {
-        // A lowered quota must not stop a session for what it was allowed to write before.
-        if (attempt.limitBytes() != last.limitBytes()) baselines.clear();
+        baselines.values().removeIf(baseline -> !baseline.appliesTo(attempt));
         baselines.keySet().retainAll(attempt.sessions());
         last = attempt;
         took = Duration.between(attempt.started(), ended);
         if (measuredBytes.isEmpty()) return Set.of();
         bytes = measuredBytes.getAsLong();
-        for (SessionId session : attempt.sessions()) baselines.merge(session, bytes, Math::min);
+        for (SessionId session : attempt.sessions())
+            lowerBaseline(session, new Baseline(bytes, attempt.limitBytes(), attempt.lastAddition()));
         return exceeding(bytes);
+    }
+
+    void lowerBaseline(SessionId session, Baseline baseline) {
+        baselines.merge(session, baseline, BinaryOperator.minBy(Comparator.comparingLong(Baseline::bytes)));
     }
 
     private Set<SessionId> exceeding(long size) {
         long grace = Math.max(MIN_GRACE_BYTES, last.limitBytes() * GRACE_PERCENT / 100);
         return baselines.entrySet().stream()
-                .filter(baseline -> size > Math.max(last.limitBytes(), baseline.getValue()) + grace)
+                .filter(baseline ->
+                        size > Math.max(last.limitBytes(), baseline.getValue().bytes()) + grace)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }

@@ -14,6 +14,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.model.StoredCopyDecision.Ownership;
 import org.carrel.launch.storage.StoredCopies;
 
@@ -48,7 +49,14 @@ public final class HomeAccess {
         homes = new LocalHomes(registry, key -> Optional.of(key.owner()));
         caretaker = new HomeReconciler(
                 new HomeReconciler.Parts(
-                        me, Optional.of(homes), Optional.empty(), accounts, copies, NO_SESSIONS, clock),
+                        me,
+                        Optional.of(homes),
+                        Optional.empty(),
+                        accounts,
+                        copies,
+                        NO_SESSIONS,
+                        clock,
+                        HomeAdditions.UNWATCHED),
                 Duration.ofDays(1));
     }
 

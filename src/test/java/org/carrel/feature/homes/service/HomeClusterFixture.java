@@ -37,6 +37,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.model.ReplicaLimits;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.launch.process.Directories;
@@ -108,12 +109,28 @@ final class HomeClusterFixture implements AutoCloseable {
             ReplicaFiles files = launcher.replicas();
             DiskReserve reserve = new DiskReserve(LIMITS.freePercent(), () -> freeSpace.freePercent());
             replicas = new LocalReplicaService(
-                    homes, id, launcher.copies(), files, disk.resolve("home"), LIMITS, reserve, board, clock);
+                    homes,
+                    id,
+                    launcher.copies(),
+                    files,
+                    disk.resolve("home"),
+                    LIMITS,
+                    reserve,
+                    board,
+                    clock,
+                    HomeAdditions.UNWATCHED);
             replicator =
                     new Replicator(homes, replicas, copiesOnFillableDisk(), files, id, LIMITS, board, this::at, clock);
             caretaker = new HomeReconciler(
                     new HomeReconciler.Parts(
-                            name, Optional.of(homes), Optional.of(replicator), users, launcher.copies(), board, clock),
+                            name,
+                            Optional.of(homes),
+                            Optional.of(replicator),
+                            users,
+                            launcher.copies(),
+                            board,
+                            clock,
+                            HomeAdditions.UNWATCHED),
                     Duration.ofDays(1));
             homeService = new LocalHomeService(homes, launcher.homes(), launcher.copies(), board, this::at, clock);
             machines.put(name, this);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.support.Needs;
@@ -204,7 +205,8 @@ class HomeOwnershipTest {
                         lab.users,
                         n1.launcher.copies(),
                         n1.board,
-                        lab.clock),
+                        lab.clock,
+                        HomeAdditions.UNWATCHED),
                 Duration.ofDays(1));
     }
 }

@@ -22,6 +22,7 @@ import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.feature.homes.service.ReplicaService.Offer;
@@ -161,7 +162,8 @@ class ReplicationTest {
                 HomeClusterFixture.LIMITS,
                 DiskReserve.of(second.disk.resolve("home"), HomeClusterFixture.LIMITS.freePercent()),
                 second.board,
-                lab.clock));
+                lab.clock,
+                HomeAdditions.UNWATCHED));
         clicks.add(service.get().restore(ADA));
         assertThat(clicks).hasExactlyElementsOfTypes(Answer.Refused.class, Answer.Done.class);
         assertThat(second.home().resolve("note")).hasContent("dear");

@@ -111,6 +111,10 @@ class DiskUseTest {
     }
 
     private DiskLimits limits(String settings) {
+        return limits(directory, settings);
+    }
+
+    static DiskLimits limits(Path directory, String settings) {
         return new SettingsFixture(directory).file(settings).settings().of(DiskLimits.SECTION);
     }
 }

@@ -96,7 +96,7 @@ class HomeWatchTest {
     }
 
     private HomeWatch.Attempt attempt() {
-        return new HomeWatch.Attempt(sessions, limit << 20, free << 20, now);
+        return new HomeWatch.Attempt(sessions, limit << 20, free << 20, now, Instant.EPOCH);
     }
 
     private Set<SessionId> measure(long size) {
