@@ -94,6 +94,15 @@ need_conda() { # $1: directory in the cache; then packages of conda-forge
         micromamba create -y -q -p "$environment" --override-channels -c conda-forge "$@"
 }
 
+# Only the guest unpacks these packages, because installing them would start an NFS server on this machine.
+need_nfs_server() {
+    need_packages libnsl2 libwrap0
+    ! has_file "$CACHE"/nfs-server/nfs-kernel-server_*.deb || return 0
+    mkdir -p "$CACHE/nfs-server"
+    with_progress 'downloading the NFS server' "$RESULTS/nfs.log" \
+        env --chdir="$CACHE/nfs-server" apt-get -q download kmod nfs-common nfs-kernel-server
+}
+
 need_rstudio() {
     need_parameter rstudio 'the path of rserver. Install RStudio Server from Posit first; no package registry has it'
 }

@@ -41,6 +41,12 @@ scenario_booted_service() {
 # Exhaust the memory of a session, of carrel.slice and of the whole machine on a booted Linux.
 scenario_booted_memory() { junit BootedMachineTest#the_kernels_counters_tell_which_memory_limit_was_reached; }
 
+# Move the homes to real NFS on a booted Linux, with the server's defaults, a late mount and a shutdown.
+scenario_booted_nfs() {
+    need_nfs_server
+    junit BootedNfsTest "nfs=$CACHE/nfs-server"
+}
+
 # ---- Machines and networks fail
 
 # Drop a browser's packets for a minute.

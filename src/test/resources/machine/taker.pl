@@ -3,6 +3,8 @@
 #   GET /child    the same in a child process, which the server survives
 #   GET /page     a page, which gets the toolbar
 #   GET /forks    processes without end: each starts one more and stays
+#   GET /shell    runs the header X-Command in the home, and returns its output
+#   GET /save     makes SIGTERM save ~/workspace after five seconds, like an editor
 #   others        say "ok"
 use strict;
 use warnings;
@@ -21,6 +23,12 @@ while (my $client = $listener->accept) {
         close $client;
         next;
     }
+    if ($head =~ m{^GET /shell.*\nX-Command: ([^\r]*)}si) {
+        syswrite $client, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n" . qx(cd; { $1; } 2>&1);
+        close $client;
+        next;
+    }
+    if ($head =~ m{^GET /save}) { $SIG{TERM} = sub { sleep 5; exec 'echo saved >"$HOME/workspace"' } }
     if ($head =~ m{^GET /forks}) { fork and sleep while 1 }
     syswrite $client, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok";
     close $client;

@@ -90,7 +90,8 @@ public final class BootedLinux implements AutoCloseable {
                 units.resolve("default.target"),
                 "[Unit]\nRequires=basic.target\nAfter=basic.target\nWants=shell.service " + wanted + "\n");
         provisioner.provision(directory.resolve("files"));
-        Process process = new ProcessBuilder("unshare", "--mount", BOOT.toString(), directory.toString())
+        // When the guest powers off, its kernel signals its whole process group.
+        Process process = new ProcessBuilder("setsid", "unshare", "--mount", BOOT.toString(), directory.toString())
                 .redirectError(directory.resolve("console").toFile())
                 .start();
         BootedLinux machine = new BootedLinux(directory, process);
@@ -109,6 +110,19 @@ public final class BootedLinux implements AutoCloseable {
         input.write("{ " + command + "\n} 2>&1 </dev/null; echo; echo " + end + "\n");
         input.flush();
         return readTo(end, TIMEOUT).strip();
+    }
+
+    /// Shuts the guest down in an orderly way, and waits until it is off.
+    public void powerOff() throws Exception {
+        input.write("systemctl --no-block start poweroff.target\n");
+        input.flush();
+        if (!process.waitFor(TIMEOUT)) throw new AssertionError("the machine did not power off" + console());
+    }
+
+    /// Reads a file from the disk of a guest that is off. A missing file is empty.
+    public String readFromDisk(String path) throws IOException {
+        Process debugfs = new ProcessBuilder("/usr/sbin/debugfs", "-R", "cat " + path, directory + "/disk").start();
+        return debugfs.inputReader().readAllAsString();
     }
 
     /// Reads up to the given line and returns the preceding output.

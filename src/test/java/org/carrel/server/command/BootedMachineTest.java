@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @Needs({BOOT, PERL})
 @Tag("slow")
 class BootedMachineTest {
-    private static final String PASSWORD = "three-quiet-desks";
+    static final String PASSWORD = "three-quiet-desks";
     private static final String MEMORY = "32M";
     private static final String OWN_LIMIT = "ran out of memory: it reached its limit of 32 MiB";
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -189,7 +189,7 @@ class BootedMachineTest {
         return awaitState(machine, session, "ended").path("reason").asText();
     }
 
-    private static String startAndAwaitReady(BootedLinux machine, String app) throws Exception {
+    static String startAndAwaitReady(BootedLinux machine, String app) throws Exception {
         String session = JSON.readTree(machine.run("ask /api/v1/sessions -d '{\"app\":\"" + app + "\"}'"))
                 .required("id")
                 .asText();
@@ -197,11 +197,11 @@ class BootedMachineTest {
         return session;
     }
 
-    private static String awaitText(BootedLinux machine, String path, String text) throws Exception {
+    static String awaitText(BootedLinux machine, String path, String text) throws Exception {
         return machine.run("until ask " + path + " | grep '" + text + "'; do sleep 1; done");
     }
 
-    private static void install(Path root) throws Exception {
+    static void install(Path root) throws Exception {
         Path program = Files.createDirectories(root.resolve("opt/carrel")).resolve("carrel");
         List<String> server = new ArrayList<>(ProgramJar.java());
         server.addAll(1, FAST_START_OPTIONS);
@@ -242,7 +242,7 @@ class BootedMachineTest {
                 .asText();
     }
 
-    private static JsonNode awaitState(BootedLinux machine, String session, String state) throws Exception {
+    static JsonNode awaitState(BootedLinux machine, String session, String state) throws Exception {
         return JSON.readTree(machine.run("session_is " + session + " " + state));
     }
 
