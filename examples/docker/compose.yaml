@@ -18,9 +18,9 @@ services:
     # Limits for each container. Carrel derives the capacity for sessions from them.
     mem_limit: 2g
     cpus: 2
-    # These capabilities are needed to run sessions as separate users. Carrel itself drops root privileges.
+    # These capabilities are needed to run sessions as separate users, and to copy group folders. Carrel itself drops root privileges.
     cap_drop: [ALL]
-    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, SETGID, SETUID, SYS_NICE]
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, SETGID, SETUID, SYS_CHROOT, SYS_NICE]
     security_opt: ["no-new-privileges:true"]
     environment:
       CARREL_CLUSTER_KEY: /keys/cluster

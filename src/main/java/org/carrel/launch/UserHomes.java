@@ -13,6 +13,10 @@ public interface UserHomes {
     String STORAGE_ADVICE = "mount the file system, or copy the home directories there together with `.labels`."
             + " If you have replaced the storage on purpose, run `carrel storage --accept` on this node";
 
+    /// The same for a writable group folder.
+    String FOLDER_ADVICE = "mount the file system, or restore the folder. If you have replaced or deleted the folder"
+            + " on purpose, run `carrel storage --accept` on its node";
+
     /// Returns the user's home directory, which is created with the user's first workload.
     Path home(Owner user);
 

@@ -130,7 +130,7 @@ class GroupFoldersTest {
         assertDenied(open("n1", "admin", "shell"), read);
         assertDenied(open("n1", "ada", "pooled"), read);
         assertThat(first.command("check").output())
-                .contains("group folder unshared", "homes.shared", "not in Carrel's backups")
+                .contains("group folder unshared", "homes.shared")
                 .doesNotContain("group folder work");
 
         setMembers("ada");

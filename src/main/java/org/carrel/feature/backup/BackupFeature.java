@@ -25,6 +25,7 @@ import org.carrel.feature.backup.service.KeyPart;
 import org.carrel.feature.backup.service.NodeBackup;
 import org.carrel.feature.backup.service.NodeBackupSource;
 import org.carrel.feature.backup.web.BackupResources;
+import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.server.Feature;
@@ -71,7 +72,8 @@ public final class BackupFeature implements Feature {
                 node.configuration.path(),
                 node.apps.configured,
                 node.apps.processLauncher.homes(),
-                node.extensions.require(LedgerSnapshots.class));
+                node.extensions.require(LedgerSnapshots.class),
+                node.extensions.all(AttachedHomes.class));
         node.extensions.provide(BackupService.class, node.closer.add(new NodeBackup(source)));
 
         Optional<KeyPart> key = node.clusterKey.isPresent()

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -19,6 +21,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.GroupFolder;
 
@@ -68,6 +71,18 @@ final class FolderGrants {
         AtomicFile.replace(Files.createDirectories(directory).resolve(id.value()), Json.bytes(granted));
         grants.put(id, granted);
         listener.run();
+    }
+
+    /// Returns the sessions that have each writable folder.
+    Map<Owner, Set<SessionId>> writers() {
+        Map<Owner, Set<SessionId>> writers = new HashMap<>();
+        grants.forEach((id, granted) -> {
+            for (GroupFolder folder : granted.folders())
+                if (folder.writable())
+                    writers.computeIfAbsent(folder.owner(), _ -> new HashSet<>())
+                            .add(id);
+        });
+        return writers;
     }
 
     /// Checks all sessions once. Only one thread at a time may call this method.

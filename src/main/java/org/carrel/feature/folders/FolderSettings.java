@@ -11,7 +11,13 @@ import org.carrel.launch.GroupFolder;
 /// @param groups the groups whose members get the folder
 /// @param uploaders the users, besides administrators, who may replace the content of a read-only folder
 /// @param node the only node that has this writable folder
-public record FolderSettings(GroupFolder folder, Set<String> groups, Set<UserId> uploaders, Optional<NodeName> node) {
+/// @param protect whether a writable folder is copied like a home. By default, only a new folder is
+public record FolderSettings(
+        GroupFolder folder,
+        Set<String> groups,
+        Set<UserId> uploaders,
+        Optional<NodeName> node,
+        Optional<Boolean> protect) {
     String name() {
         return folder.name();
     }

@@ -12,6 +12,8 @@ import org.carrel.cli.Subcommand;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.SettingsSection;
+import org.carrel.feature.homes.api.AttachedHomes;
+import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.publishing.api.SharedArchives;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
@@ -23,6 +25,7 @@ import org.carrel.session.agent.SessionFolders;
 /// Gives the members of a group shared folders in their sessions (docs/adr/0069).
 public final class FoldersFeature implements Feature {
     private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration STORAGE_CHECK_INTERVAL = Duration.ofSeconds(3);
     private static final Duration DOWNLOAD_RETRY_INTERVAL = Duration.ofSeconds(10);
 
     @Override
@@ -45,10 +48,15 @@ public final class FoldersFeature implements Feature {
                 .anyMatch(it -> it.archive().digest().equals(digest)));
         FolderGrants grants = new FolderGrants(
                 StateDirectory.AGENT.in(node.settings).resolve("folder-grants"), settings, node.users.statuses);
-        MemberFolders members = new MemberFolders(node, settings, grants);
+        WritableFolders writable = new WritableFolders(node);
+        FolderMonitor monitor = new FolderMonitor(node, settings, writable, grants);
+        MemberFolders members = new MemberFolders(node, settings, grants, writable, monitor);
         ReadOnlyCopies copies = new ReadOnlyCopies(contents, archives, node.apps.processLauncher::prepareFolder);
         node.extensions.provide(SessionFolders.class, members);
         node.extensions.provide(AlertSource.class, members);
+        node.extensions.provide(AlertSource.class, monitor);
+        node.extensions.provide(HomeAlerts.class, monitor);
+        node.extensions.provide(AttachedHomes.class, monitor);
         node.extensions.provide(AlertSource.class, copies.problems);
         node.extensions.provide(
                 RightsByName.class,
@@ -60,6 +68,12 @@ public final class FoldersFeature implements Feature {
                     MEMBERSHIP_CHECK_INTERVAL,
                     () -> grants.enforce(id -> agent.current().session(id), agent::stop)));
             grants.subscribe(checks::request);
+            OnDemandLoop storage = node.closer.add(new OnDemandLoop(
+                    "folder-storage",
+                    STORAGE_CHECK_INTERVAL,
+                    () -> monitor.update(running.cluster().views.current())));
+            node.apps.configured.onReload(storage::request);
+            storage.request();
             if (node.settings.node().roles().contains(Role.AGENT)
                     && node.settings.node().engine().isEmpty()) {
                 OnDemandLoop downloads =

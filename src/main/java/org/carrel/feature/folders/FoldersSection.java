@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsTree;
@@ -52,11 +53,12 @@ public final class FoldersSection extends SettingsSection<List<FolderSettings>> 
                 new GroupFolder(name, section.flag("writable")),
                 Set.copyOf(section.list("groups", AppReader::group).orElse(List.of())),
                 Set.copyOf(section.list("uploaders", AppReader::user).orElse(List.of())),
-                section.value("node", NodeName::new));
+                section.value("node", NodeName::new),
+                section.has("protect") ? Optional.of(section.flag("protect")) : Optional.empty());
         section.rejectUnknownKeys();
         if (!section.has("groups")) section.error("groups", "is missing; list the groups that share the folder");
         if (read.folder().writable()) section.forbid(List.of("uploaders"), "applies only to read-only folders");
-        else section.forbid(List.of("node"), "applies only to writable folders");
+        else section.forbid(List.of("node", "protect"), "applies only to writable folders");
         return read;
     }
 
@@ -72,6 +74,12 @@ public final class FoldersSection extends SettingsSection<List<FolderSettings>> 
             if (folder.needsSharedStorage(settings)
                     && !Files.notExists(settings.cluster().key()))
                 warnings.add("no session gets the group folder " + folder.name() + ": " + NEEDS_SHARED_STORAGE);
+        for (FolderSettings folder : settings.of(this))
+            if (!folder.isOn(settings.node().name())
+                    && Files.notExists(settings.cluster().key()))
+                warnings.add("the group folder " + folder.name() + " is set to the node "
+                        + folder.node().orElseThrow() + ", but this server is "
+                        + settings.node().name());
         if (!settings.of(this).isEmpty())
             for (App app : settings.catalog().apps())
                 if (app.runsInContainer()
@@ -84,8 +92,12 @@ public final class FoldersSection extends SettingsSection<List<FolderSettings>> 
 
     @Override
     protected List<String> summary(Settings settings) {
-        if (settings.of(this).stream().noneMatch(it -> it.folder().writable())) return List.of();
-        return List.of("Writable group folders are not in Carrel's backups; back up "
-                + PrivilegedStartup.directories(settings).writableFolders() + " separately.");
+        return settings.of(this).stream()
+                .filter(it -> !it.protect().orElse(true))
+                .map(it -> "The group folder " + it.name() + " has `protect: false`; back up "
+                        + PrivilegedStartup.directories(settings)
+                                .writableFolders()
+                                .resolve(it.name()) + " separately.")
+                .toList();
     }
 }

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.Closer;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.session.Session;
@@ -29,15 +30,30 @@ final class MemberFolders implements SessionFolders, AlertSource {
     private final NodeContext node;
     private final Supplier<List<FolderSettings>> settings;
     private final FolderGrants grants;
+    private final WritableFolders writable;
+    private final FolderMonitor monitor;
 
-    MemberFolders(NodeContext node, Supplier<List<FolderSettings>> settings, FolderGrants grants) {
+    MemberFolders(
+            NodeContext node,
+            Supplier<List<FolderSettings>> settings,
+            FolderGrants grants,
+            WritableFolders writable,
+            FolderMonitor monitor) {
         this.node = node;
         this.settings = settings;
         this.grants = grants;
+        this.writable = writable;
+        this.monitor = monitor;
     }
 
     @Override
     public LaunchSpec addTo(LaunchSpec spec, Session session) throws IOException, InterruptedException {
+        try (Closer uses = new Closer()) {
+            return addTo(spec, session, uses);
+        }
+    }
+
+    private LaunchSpec addTo(LaunchSpec spec, Session session, Closer uses) throws IOException, InterruptedException {
         List<FolderSettings> all = settings.get();
         if (all.isEmpty()
                 || spec.container().isPresent()
@@ -46,9 +62,10 @@ final class MemberFolders implements SessionFolders, AlertSource {
         UserStatus user = node.users.statuses.of(name, session.account());
         Map<GroupFolder, Path> paths = new LinkedHashMap<>();
         for (FolderSettings folder : all)
-            if (folder.isOn(session.node()) && AccessPolicy.mayOpenFolder(user, folder.groups()))
+            if ((!folder.folder().writable() || writable.isHere(folder))
+                    && AccessPolicy.mayOpenFolder(user, folder.groups()))
                 try {
-                    paths.put(folder.folder(), prepare(folder));
+                    paths.put(folder.folder(), prepare(folder, uses));
                     problems.clear(folder.name());
                 } catch (IOException failed) {
                     problems.report(folder.name(), failed);
@@ -59,11 +76,10 @@ final class MemberFolders implements SessionFolders, AlertSource {
         return withLinks(spec, paths);
     }
 
-    private Path prepare(FolderSettings folder) throws IOException, InterruptedException {
-        if (node.clusterKey.isPresent() && folder.needsSharedStorage(node.settings))
-            throw new IOException(FoldersSection.NEEDS_SHARED_STORAGE);
-        Path directory = node.apps.processLauncher.prepareFolder(folder.folder());
-        return folder.folder().writable() ? directory : ReadOnlyCopies.current(directory);
+    private Path prepare(FolderSettings folder, Closer uses) throws IOException, InterruptedException {
+        return folder.folder().writable()
+                ? writable.open(folder, uses)
+                : ReadOnlyCopies.current(node.apps.processLauncher.prepareFolder(folder.folder()));
     }
 
     private LaunchSpec withLinks(LaunchSpec spec, Map<GroupFolder, Path> paths) {
@@ -83,7 +99,10 @@ final class MemberFolders implements SessionFolders, AlertSource {
 
     @Override
     public List<Alert> activeAlerts() {
-        problems.keepOnly(settings.get().stream().map(FolderSettings::name).toList());
+        problems.keepOnly(settings.get().stream()
+                .map(FolderSettings::name)
+                .filter(name -> !monitor.reports(name))
+                .toList());
         return problems.activeAlerts();
     }
 }

@@ -30,17 +30,20 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.Failovers;
 import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.feature.homes.api.HomeMover;
 import org.carrel.feature.homes.api.LastHomeNodes;
 import org.carrel.feature.homes.api.ReplicaLocator;
 import org.carrel.feature.homes.api.StoredHomes;
 import org.carrel.feature.homes.cli.HomeCommand;
 import org.carrel.feature.homes.legacy.LegacyHomes;
 import org.carrel.feature.homes.model.ReplicaLimits;
+import org.carrel.feature.homes.service.AutomaticMoves;
 import org.carrel.feature.homes.service.ClusterReplicas;
 import org.carrel.feature.homes.service.DiskReserve;
 import org.carrel.feature.homes.service.HomeCalls;
@@ -122,6 +125,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
             public void attach(SessionServices sessions) {
                 node.closer.add(closer);
                 homes.followSessions(sessions.agent::homesOf);
+                node.extensions.find(AttachedHomes.class).ifPresent(homes::follow);
             }
 
             @Override
@@ -182,6 +186,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         }
         homes.setStarting(false);
         node.extensions.provide(HomeService.class, service);
+        node.extensions.provide(HomeMover.class, new AutomaticMoves(homes, service, launcher.copies(), node.time));
         replicas.ifPresent(it -> node.extensions.provide(ReplicaService.class, it));
         addRoutes(node, running, Optional.of(service));
     }

@@ -108,7 +108,7 @@ public record Directories(
 
     /// Returns the parent of the writable group folders, which is shared between machines if the homes are.
     public Path writableFolders() {
-        return homes.resolve(".folders");
+        return homes.resolve(FolderStorage.DIRECTORY);
     }
 
     /// Returns the state directory.

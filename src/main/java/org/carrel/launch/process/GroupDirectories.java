@@ -8,26 +8,34 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.file.FileTimeouts;
+import org.carrel.base.file.MountPoints;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.user.Owner;
 import org.carrel.launch.GroupFolder;
+import org.carrel.launch.storage.FolderCheck;
 
 /// Creates the directories of group folders as root, and gives each one its own gid (docs/adr/0069).
 ///
 /// A request contains only a folder's name. The gid comes from a reserved range and never belongs to a group of the
-/// machine, so the unprivileged part of Carrel cannot obtain a system group. Root opens nothing inside a folder.
+/// machine, so the unprivileged part of Carrel cannot obtain a system group.
 final class GroupDirectories {
     /// The two types have separate ranges, because only the gids of writable folders may be shared between machines.
     private static final int FIRST_WRITABLE_GID = 80_000;
     private static final int FIRST_READ_ONLY_GID = 90_000;
     private static final int RANGE_SIZE = 10_000;
     private static final int MAX_CANDIDATES = 100;
+    private static final Path FSTAB = Path.of("/etc/fstab");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Directories directories;
+    private final HomesDirectory homes;
     private final int carrelUid;
     private final SystemGroups systemGroups;
     private final FileTimeouts timeouts = new FileTimeouts();
@@ -38,18 +46,66 @@ final class GroupDirectories {
         boolean contains(int gid) throws IOException;
     }
 
-    GroupDirectories(Directories directories, int carrelUid, SystemGroups systemGroups) {
+    GroupDirectories(Directories directories, HomesDirectory homes, int carrelUid, SystemGroups systemGroups) {
         this.directories = directories;
+        this.homes = homes;
         this.carrelUid = carrelUid;
         this.systemGroups = systemGroups;
     }
 
-    /// Creates the folder's directory if necessary, and returns its path.
+    /// Returns the path of the folder's directory, after creating it if the folder is new.
     Path prepare(GroupFolder folder) throws IOException, InterruptedException {
-        Path parent = folder.writable()
-                ? directories.writableFolders()
-                : directories.sessions().resolveSibling("folders");
-        return timeouts.run(parent, TIMEOUT, () -> create(parent, folder));
+        if (folder.writable()) return locked(folder, () -> openWritable(folder, false));
+        Path parent = directories.sessions().resolveSibling("folders");
+        return timeouts.run(parent, TIMEOUT, () -> create(parent, folder, gidOf(parent, folder)));
+    }
+
+    /// Checks a writable folder, but never creates it.
+    /// @throws IOException if the folder is missing or different
+    FolderCheck.Result check(FolderCheck check) throws IOException, InterruptedException {
+        GroupFolder folder = check.folder();
+        Owner owner = folder.owner();
+        FolderStorage storage = homes.folders();
+        return locked(folder, () -> {
+            if (!check.isExpected()
+                    && !storage.isRecorded(folder)
+                    && Files.notExists(storage.directory(folder))
+                    && Files.notExists(storage.homeOf(owner))) return FolderCheck.Result.ABSENT;
+            openWritable(folder, true);
+            if (!storage.isRecorded(folder)) return FolderCheck.Result.UNPROTECTED;
+            if (!storage.isProtected(owner) && check.protectAs().isPresent())
+                homes.labels()
+                        .write(
+                                owner.value(),
+                                HomeLabel.NONE.with(check.protectAs().get()).with(Lineage.start(UUID.randomUUID())));
+            return storage.isProtected(owner) ? FolderCheck.Result.PROTECTED : FolderCheck.Result.UNPROTECTED;
+        });
+    }
+
+    long measure(GroupFolder folder) throws IOException, InterruptedException {
+        return FolderFiles.measure(locked(folder, () -> homes.folders().verifiedHomeOf(folder.owner())));
+    }
+
+    private <T> T locked(GroupFolder folder, HomeLabels.Change<T> work) throws IOException, InterruptedException {
+        return timeouts.run(homes.folders().directory(folder), TIMEOUT, () -> {
+            new HomesStorage(directories).verify();
+            return homes.labels().locked(folder.owner(), work);
+        });
+    }
+
+    private Path openWritable(GroupFolder folder, boolean isExpected) throws IOException {
+        FolderStorage storage = homes.folders();
+        Path directory = storage.directory(folder);
+        int gid = gidOf(directories.writableFolders(), folder);
+        homes.settle(folder, gid);
+        boolean isUnmounted = MountPoints.missingFor(directory, FSTAB)
+                .filter(it -> it.startsWith(directories.writableFolders()))
+                .isPresent();
+        if (isUnmounted || isExpected && Files.notExists(directory)) storage.expect(folder, gid, isUnmounted);
+        storage.verify(folder);
+        create(directories.writableFolders(), folder, gid);
+        storage.remember(folder);
+        return directory;
     }
 
     /// Returns the gids of prepared folders. This never waits for a file server, because the caller holds a lock.
@@ -63,8 +119,7 @@ final class GroupDirectories {
         return found;
     }
 
-    private Path create(Path parent, GroupFolder folder) throws IOException {
-        if (folder.writable()) new HomesStorage(directories).verify();
+    private int gidOf(Path parent, GroupFolder folder) throws IOException {
         Starter.requireOnlyRootWrites(parent.resolveSibling(""));
         Files.createDirectories(parent, FileModes.PRIVATE_DIRECTORY);
         Starter.requireOnlyRootWrites(parent);
@@ -73,6 +128,10 @@ final class GroupDirectories {
         // The lookup starts a process, so it is not repeated for each student of a class.
         if (!gids.containsKey(folder) && systemGroups.contains(gid))
             throw new IOException("its gid " + gid + " now belongs to a group of this machine");
+        return gid;
+    }
+
+    private Path create(Path parent, GroupFolder folder, int gid) throws IOException {
         Path directory = Files.createDirectories(parent.resolve(folder.name()), FileModes.PRIVATE_DIRECTORY);
         // No member owns the directory, so no member can open it to other users.
         new SessionDirectory.FileOwner(folder.writable() ? 0 : carrelUid, gid).chown(directory);

@@ -31,6 +31,7 @@ import org.carrel.domain.home.StoredCopy.Content;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.storage.FormerCopies;
 import org.carrel.launch.storage.StoredCopies;
@@ -45,6 +46,7 @@ import org.carrel.launch.storage.StoredCopies;
 /// | `.aside.<user>.<time>` | A former home or replica, which only root can enter. If it has a label, it waits to be
 /// returned to its owner. |
 /// | `.arriving.<user>` | A home that is being unpacked. |
+/// | `.folders/<name>` | A writable group folder. If it has a label, it is a home; see `FolderStorage`. |
 /// | `.labels` | See `HomeLabels` and `HomesStorage`. |
 final class HomesDirectory implements StoredCopies {
     static final DateTimeFormatter TIME =
@@ -62,6 +64,7 @@ final class HomesDirectory implements StoredCopies {
     private final LocalHomeFiles.HomePaths homePaths;
     private final FileTimeouts timeouts;
     private final HomeLabels labels;
+    private final FolderStorage folders;
 
     /// @param separateUids whether each user has a separate uid
     /// @param self the uid and gid of this process
@@ -79,6 +82,22 @@ final class HomesDirectory implements StoredCopies {
         this.homePaths = homePaths;
         this.timeouts = timeouts;
         this.labels = new HomeLabels(homes);
+        this.folders = new FolderStorage(homes);
+    }
+
+    FolderStorage folders() {
+        return folders;
+    }
+
+    /// Returns whether other uids than the owner's may own the files.
+    boolean hasMembers(Owner owner) {
+        return separateUids && GroupFolder.isOwner(owner);
+    }
+
+    /// Opens files that are about to enter a group folder to its members. Does nothing for any other home.
+    void shareWithMembers(Owner owner, Path files) throws IOException {
+        if (hasMembers(owner))
+            FolderFiles.share(files, owners.of(owner), FolderFiles.gidOf(folders.verifiedHomeOf(owner)));
     }
 
     HomeLabels labels() {
@@ -112,7 +131,11 @@ final class HomesDirectory implements StoredCopies {
             Optional<StoredCopy> named = parse(name);
             if (named.isEmpty()) continue;
             StoredCopy copy = named.get().kind() == Kind.HOME
-                    ? new StoredCopy(named.get().user(), Kind.HOME, contentOfHome(name), labels.read(name))
+                    ? new StoredCopy(
+                            named.get().user(),
+                            Kind.HOME,
+                            contentOfHome(named.get().user()),
+                            labels.read(name))
                     : read(named.get());
             // Ordinary files, such as `uids`, are not homes.
             if (copy.kind() != Kind.HOME || copy.exists() || !copy.label().equals(HomeLabel.NONE)) all.add(copy);
@@ -124,10 +147,10 @@ final class HomesDirectory implements StoredCopies {
     ///
     /// A home may be a separate mount that hangs or fails. The method then assumes that the home contains files, so
     /// that the caller can still list the other homes.
-    private Content contentOfHome(String name) throws InterruptedIOException {
-        Path home = homes.resolve(name);
+    private Content contentOfHome(Owner user) throws InterruptedIOException {
+        Path home = homes.resolve(user.value());
         try {
-            return timeouts.run(home, LISTING_TIMEOUT, () -> content(home));
+            return timeouts.run(home, LISTING_TIMEOUT, () -> content(folders.verifiedHomeOf(user)));
         } catch (IOException unreadable) {
             return Content.FILES;
         } catch (InterruptedException closing) {
@@ -170,7 +193,11 @@ final class HomesDirectory implements StoredCopies {
     }
 
     private Path files(StoredCopy copy) throws IOException {
-        return copy.kind() == Kind.REPLICA ? replica(copy.user()).current() : homes.resolve(name(copy));
+        return switch (copy.kind()) {
+            case HOME -> folders.verifiedHomeOf(copy.user());
+            case REPLICA -> replica(copy.user()).current();
+            case HELD -> homes.resolve(name(copy));
+        };
     }
 
     private StoredCopy read(StoredCopy copy) throws IOException {
@@ -219,6 +246,7 @@ final class HomesDirectory implements StoredCopies {
             if (!keepsSnapshots) moveAside(copy.user(), homes.resolve(name(copy)), HomeLabel.NONE, label.accountOnly());
             // Keep the account in the label, because it identifies the owner of the remaining snapshots.
             labels.write(name(copy), keepsSnapshots ? label.accountOnly() : HomeLabel.NONE);
+            if (copy.kind() == Kind.HOME) folders.forget(copy.user());
             return true;
         });
     }
@@ -249,10 +277,29 @@ final class HomesDirectory implements StoredCopies {
     void setAside(Owner user, boolean isRedundant) throws IOException {
         labels.locked(user, () -> {
             HomeLabel account = labels.read(user.value()).accountOnly();
-            moveAside(user, homes.resolve(user.value()), HomeLabel.NONE, isRedundant ? account : displaced(account));
+            if (!folders.isMounted(user))
+                moveAside(user, folders.homeOf(user), HomeLabel.NONE, isRedundant ? account : displaced(account));
+            folders.forget(user);
             labels.write(user.value(), HomeLabel.NONE);
             return true;
         });
+    }
+
+    /// Moves a group folder that has arrived as a home to its own path, and sets aside what was there.
+    void settle(GroupFolder folder, int gid) throws IOException {
+        Owner owner = folder.owner();
+        Path arrived = homes.resolve(owner.value());
+        Path target = folders.directory(folder);
+        if (!Files.isDirectory(arrived, LinkOption.NOFOLLOW_LINKS)) return;
+        boolean isOtherMount = folders.hasOwnMount(Files.exists(target) ? target : target.resolveSibling(""));
+        if (!isOtherMount || FolderFiles.gidOf(arrived) != gid) FolderFiles.share(arrived, owners.of(owner), gid);
+        if (isOtherMount)
+            throw new IOException(
+                    "its files have arrived in " + arrived + ", which is on another file system; copy them to " + target
+                            + " with `cp -a`, and delete the first directory");
+        moveAside(owner, target, HomeLabel.NONE, displaced(labels.read(owner.value())));
+        folders.forget(owner);
+        Durable.rename(arrived, target);
     }
 
     /// Makes `files` the user's home, and sets the previous home aside. The files must have been flushed.
@@ -370,8 +417,10 @@ final class HomesDirectory implements StoredCopies {
                 StoredCopy home = find(user, Kind.HOME);
                 if (home.label().isOfOtherAccountThan(Optional.of(account)))
                     throw new IOException("the home directory of " + user + " belongs to another account");
-                if (content(homePath) != Content.MISSING)
+                if (content(homePath) != Content.MISSING) {
+                    shareWithMembers(user, unsealed.directory());
                     return Optional.of(moveInto(homePath, unsealed.directory(), folder));
+                }
                 install(user, unsealed.directory(), held.label().with(account));
                 return Optional.empty();
             });
@@ -383,6 +432,7 @@ final class HomesDirectory implements StoredCopies {
     /// Returns the path of the user's home directory, after checking that the user's uid owns the directory. The
     /// name alone proves nothing: `<homes>/bob` may belong to another user whose system account is `bob`.
     private Path checkedHomePath(Owner user) throws IOException {
+        if (hasMembers(user)) return folders.verifiedHomeOf(user);
         Path homePath = homePaths.of(user);
         if (content(homePath) == Content.MISSING) {
             if (homePath.equals(homes.resolve(user.value()))) return homePath;

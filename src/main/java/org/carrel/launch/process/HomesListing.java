@@ -56,6 +56,7 @@ final class HomesListing {
 
     private List<String> readVersions() throws IOException {
         List<String> all = new ArrayList<>(List.of(version(homes), version(homes.resolve(HomeLabels.DIRECTORY))));
+        all.add(version(homes.resolve(FolderStorage.DIRECTORY)));
         for (StoredCopy copy : copies) {
             Path directory = homes.resolve(HomesDirectory.name(copy));
             all.add(version(directory));

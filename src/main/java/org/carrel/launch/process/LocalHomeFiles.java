@@ -159,10 +159,11 @@ record LocalHomeFiles(
 
     @Override
     public void pack(Owner user, OutputStream to) throws IOException, InterruptedException {
-        Path home = pathOf(user);
+        Path home = filesOf(user);
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) return;
         LabelHeader.write(directory.labels().read(user.value()), to);
-        try (UserProgram tar = tar(user, List.of("--create", "--sparse", "--file=-", "--directory=" + home, "."))) {
+        try (UserProgram tar =
+                packer(user, List.of("--create", "--sparse", "--file=-", "--directory=" + home, "."), _ -> {})) {
             tar.output().transferTo(to);
             tar.awaitSuccess("could not read all files of the user " + user);
         }
@@ -170,7 +171,7 @@ record LocalHomeFiles(
 
     @Override
     public List<String> packInUse(Owner user, OutputStream to) throws IOException, InterruptedException {
-        Path home = pathOf(user);
+        Path home = filesOf(user);
         if (Files.isSymbolicLink(home)) throw new IOException(home + " is a symbolic link, which is not followed");
         if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)) {
             if (directory.labels().read(user.value()).lineage().isEmpty()) return List.of();
@@ -180,7 +181,7 @@ record LocalHomeFiles(
         UnreadableFiles unreadable = new UnreadableFiles();
         List<String> arguments =
                 List.of("--create", "--sparse", "--ignore-failed-read", "--file=-", "--directory=" + home, ".");
-        try (UserProgram tar = tar(user, arguments, unreadable)) {
+        try (UserProgram tar = packer(user, arguments, unreadable)) {
             tar.output().transferTo(to);
             String errorMessage = "could not read the files of the user " + user;
             int status = tar.awaitExit(errorMessage);
@@ -196,7 +197,7 @@ record LocalHomeFiles(
 
     @Override
     public List<Owner> present() throws IOException {
-        List<Owner> present = new ArrayList<>();
+        List<Owner> present = new ArrayList<>(directory.folders().protectedOwners());
         try (DirectoryStream<Path> all = Files.newDirectoryStream(homes)) {
             for (Path home : all) {
                 String name = home.getFileName().toString();
@@ -254,6 +255,19 @@ record LocalHomeFiles(
         if (!Files.isDirectory(arriving, LinkOption.NOFOLLOW_LINKS)) return;
         removal.deleteContents(arriving, owner.uid());
         Files.delete(arriving);
+    }
+
+    private Path filesOf(Owner user) throws IOException {
+        return directory.hasMembers(user) ? directory.folders().verifiedHomeOf(user) : pathOf(user);
+    }
+
+    /// Only root can read the files of all members of a group folder. GNU tar opens each entry relative to its parent
+    /// and with `O_NOFOLLOW`, so a link cannot lead it out of the folder.
+    private UserProgram packer(Owner user, List<String> arguments, Consumer<String> errorLines) throws IOException {
+        if (!directory.hasMembers(user)) return tar(user, arguments, errorLines);
+        List<String> command = new ArrayList<>(List.of("/bin/tar", "--numeric-owner", "--mode=" + FolderFiles.MODES));
+        command.addAll(arguments);
+        return UserProgram.start(OptionalInt.empty(), command, Map.of(), errorLines);
     }
 
     private UserProgram tar(Owner user, List<String> arguments) throws IOException {

@@ -25,6 +25,7 @@ import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.process.SystemAccounts.Account;
+import org.carrel.launch.storage.FolderCheck;
 
 /// Controls session processes directly from this JVM. If the JVM runs as an ordinary user, all sessions have its uid.
 /// If it runs as root, each user's sessions have a separate uid. The methods are thread-safe, and block with a timeout
@@ -68,7 +69,6 @@ final class LocalProcessControl implements ProcessControl {
         this.boot = Proc.bootId();
         this.names = names;
         this.ports = uids.map(all -> new PrivatePorts(directories, all));
-        this.groupDirectories = new GroupDirectories(directories, gateway.uid(), GroupDirectories::isSystemGroup);
         this.removal = new UserFileDeleter(apart);
         this.signals = new SessionSignals(boot, cgroups);
         this.usage = new SessionUsage(boot);
@@ -77,6 +77,8 @@ final class LocalProcessControl implements ProcessControl {
         Directories.create(directories.sessions(), apart);
         Directories.create(directories.run(), apart);
         this.userFiles = new LocalUserFiles(directories, uids, self, removal);
+        this.groupDirectories = new GroupDirectories(
+                directories, userFiles.directory(), gateway.uid(), GroupDirectories::isSystemGroup);
         userFiles.openIfAvailable();
     }
 
@@ -160,6 +162,16 @@ final class LocalProcessControl implements ProcessControl {
     public Path prepareFolder(GroupFolder folder) throws IOException, InterruptedException {
         if (!apart) throw new IOException("Carrel was not started as root, so it cannot keep other users out");
         return groupDirectories.prepare(folder);
+    }
+
+    @Override
+    public FolderCheck.Result checkFolder(FolderCheck check) throws IOException, InterruptedException {
+        return apart ? groupDirectories.check(check) : FolderCheck.Result.ABSENT;
+    }
+
+    @Override
+    public long measureFolder(GroupFolder folder) throws IOException, InterruptedException {
+        return groupDirectories.measure(folder);
     }
 
     private Optional<PamSession> pamSession(Account account) throws LaunchException {

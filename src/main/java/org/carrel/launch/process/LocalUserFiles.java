@@ -90,6 +90,10 @@ final class LocalUserFiles implements UserFiles {
         this.replicas = new RsyncReplicas(directory, this::owner);
     }
 
+    HomesDirectory directory() {
+        return directory;
+    }
+
     void openIfAvailable() {
         uids.ifPresent(Uids::readCopy);
         trial.ifPresent(StorageTrialWatch::refresh);
@@ -172,7 +176,11 @@ final class LocalUserFiles implements UserFiles {
     /// home or its replica.
     private void requireResponsive(Owner user) throws IOException {
         Path home = homes.pathOf(user);
-        timed(home, () -> open() && Files.exists(home));
+        timed(
+                home,
+                () -> open()
+                        && Files.exists(
+                                directory.hasMembers(user) ? directory.folders().homeOf(user) : home));
     }
 
     private Path home(HomeRequest request) throws IOException {

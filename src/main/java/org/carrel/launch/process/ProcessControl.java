@@ -14,6 +14,7 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.WorkspaceScript;
+import org.carrel.launch.storage.FolderCheck;
 
 /// The operations on sessions' processes and files. They run either directly in this JVM (`LocalProcessControl`) or
 /// through the privileged starter (`StarterClient`).
@@ -87,6 +88,12 @@ interface ProcessControl extends AutoCloseable {
 
     /// See `GroupDirectories.prepare`.
     Path prepareFolder(GroupFolder folder) throws IOException, InterruptedException;
+
+    /// See `GroupDirectories.check`.
+    FolderCheck.Result checkFolder(FolderCheck check) throws IOException, InterruptedException;
+
+    /// Returns the bytes that a writable folder uses.
+    long measureFolder(GroupFolder folder) throws IOException, InterruptedException;
 
     @Override
     void close();

@@ -36,6 +36,7 @@ import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.inside.TerminalCommands;
 import org.carrel.launch.storage.FileWorkers;
+import org.carrel.launch.storage.FolderCheck;
 import org.carrel.launch.storage.FormerCopies;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.launch.storage.ReplicaFiles;
@@ -141,6 +142,14 @@ public final class ProcessLauncher
     /// folder.
     public Path prepareFolder(GroupFolder folder) throws IOException, InterruptedException {
         return processControl.prepareFolder(folder);
+    }
+
+    public FolderCheck.Result checkFolder(FolderCheck check) throws IOException, InterruptedException {
+        return processControl.checkFolder(check);
+    }
+
+    public long measureFolder(GroupFolder folder) throws IOException, InterruptedException {
+        return processControl.measureFolder(folder);
     }
 
     public SlurmRunner slurm() {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
@@ -61,6 +62,10 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
             [home]
             path = %CARREL_HOME%
             """;
+
+    /// The configuration for a group folder. With numeric IDs, rsync loads no name service from the members' files.
+    private static final String FOLDER_CONFIG =
+            DAEMON_CONFIG + "numeric ids = yes\noutgoing chmod = " + FolderFiles.RSYNC_MODES + "\n";
 
     /// A script that runs the rsync client with its connection on standard input and output.
     private static final String RECEIVE_SCRIPT = """
@@ -120,23 +125,51 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
     private Path existingHome(Owner user) throws IOException {
         if (!homes.find(user, Kind.HOME).exists())
             throw new IOException("the home directory of " + user + " does not exist on this node");
-        return homes.resolve(user.value());
+        return homes.folders().homeOf(user);
     }
 
     /// Sends the directory through an rsync daemon. The receiver reports any failure.
     /// @return whether the daemon could read and send every file
     private boolean serve(Path directory, Owner user, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
-        Path settings = homes.resolve(".rsyncd.conf");
-        if (Files.notExists(settings) || !Files.readString(settings).equals(DAEMON_CONFIG))
-            AtomicFile.replace(settings, DAEMON_CONFIG.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
-        List<String> command = List.of(RSYNC.toString(), "--server", "--daemon", "--config=" + settings, ".");
-        Map<String, String> environment =
-                Map.of("CARREL_UID", Integer.toString(owners.of(user).uid()), "CARREL_HOME", directory.toString());
-        try (UserProgram rsync = homes.replica(user).start(command, environment)) {
+        try (UserProgram rsync = startDaemon(directory, user)) {
             relay(rsync, from, to);
             return rsync.awaitExit("could not send the files of " + user) == 0;
         }
+    }
+
+    /// Only root can read the files of all members of a group folder, so that daemon is confined to the folder instead.
+    /// Where it cannot be confined, it has a member's rights, and reports the files that it cannot read.
+    private UserProgram startDaemon(Path directory, Owner user) throws IOException {
+        if (homes.hasMembers(user) && FolderFiles.canChroot())
+            return UserProgram.start(
+                    OptionalInt.empty(),
+                    daemon(".rsyncd-confined.conf", FOLDER_CONFIG + "use chroot = yes\n"),
+                    // The C library must not look for locales and time zones in the folder either.
+                    Map.of("CARREL_UID", "0", "CARREL_HOME", directory.toString(), "LC_ALL", "C", "TZ", "UTC0"));
+        List<String> command = homes.hasMembers(user)
+                ? daemon(".rsyncd-folder.conf", FOLDER_CONFIG)
+                : daemon(".rsyncd.conf", DAEMON_CONFIG);
+        return start(
+                user,
+                directory,
+                command,
+                Map.of("CARREL_UID", Integer.toString(owners.of(user).uid()), "CARREL_HOME", directory.toString()));
+    }
+
+    private List<String> daemon(String file, String config) throws IOException {
+        Path settings = homes.resolve(file);
+        if (Files.notExists(settings) || !Files.readString(settings).equals(config))
+            AtomicFile.replace(settings, config.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
+        return List.of(RSYNC.toString(), "--server", "--daemon", "--config=" + settings, ".");
+    }
+
+    /// @param readable a directory of the owner that the program must be able to enter
+    private UserProgram start(Owner user, Path readable, List<String> command, Map<String, String> environment)
+            throws IOException {
+        return homes.hasMembers(user)
+                ? FolderFiles.startAsMember(readable, owners.of(user), command, environment)
+                : homes.replica(user).start(command, environment);
     }
 
     @Override
@@ -191,6 +224,7 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
             replica.run(DELETE_EMPTY_FOLDERS, returned);
             if (HomesDirectory.content(returned) == Content.EMPTY) return Optional.empty();
             Durable.flushTrees(List.of(replica.root()));
+            homes.shareWithMembers(user, returned);
             return Optional.of(HomesDirectory.moveInto(home, returned, folder));
         } finally {
             replica.delete(returned);
@@ -240,7 +274,9 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
         command.add("--bwlimit=" + Math.max(1, bytesPerSecond >> 10));
         command.addAll(options);
         String errorMessage = "could not copy the home directory of " + user;
-        try (UserProgram rsync = homes.replica(user).start(command, Map.of("CARREL_INTO", into + "/"))) {
+        // Returned files are compared with the home.
+        Path readable = into.endsWith(ReplicaDirectory.RETURNED) ? existingHome(user) : into;
+        try (UserProgram rsync = start(user, readable, command, Map.of("CARREL_INTO", into + "/"))) {
             relay(rsync, from, to);
             int status = rsync.awaitExit(errorMessage);
             return switch (status) {

@@ -195,6 +195,8 @@ final class Starter implements AutoCloseable {
             case Request.Forget(var id) -> done(() -> processControl.forget(id));
             case Request.PrepareFolder(var folder) ->
                 new Response.PreparedFolder(processControl.prepareFolder(folder).toString());
+            case Request.CheckFolder(var check) -> new Response.CheckedFolder(processControl.checkFolder(check));
+            case Request.MeasureFolder(var folder) -> new Response.MeasuredFolder(processControl.measureFolder(folder));
             case Request.Homes() -> new Response.FoundHomes(userFiles.present());
             case Request.Pack(var user, var inUse) ->
                 stream(client, watchdog, (from, to) -> {

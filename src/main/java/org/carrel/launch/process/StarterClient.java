@@ -17,6 +17,7 @@ import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
+import org.carrel.launch.storage.FolderCheck;
 
 /// Implements `ProcessControl` by sending requests to the privileged starter. If the starter is not running, every
 /// request fails with a message that says how to recover. Running sessions are not affected.
@@ -171,6 +172,18 @@ final class StarterClient implements ProcessControl {
     public Path prepareFolder(GroupFolder folder) throws IOException {
         return Path.of(starter.ask(new Request.PrepareFolder(folder), Response.PreparedFolder.class)
                 .path());
+    }
+
+    @Override
+    public FolderCheck.Result checkFolder(FolderCheck check) throws IOException {
+        return starter.ask(new Request.CheckFolder(check), Response.CheckedFolder.class)
+                .result();
+    }
+
+    @Override
+    public long measureFolder(GroupFolder folder) throws IOException {
+        return starter.ask(new Request.MeasureFolder(folder), Response.MeasuredFolder.class)
+                .bytes();
     }
 
     @Override

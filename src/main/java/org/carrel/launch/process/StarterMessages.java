@@ -19,6 +19,7 @@ import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.launch.storage.FileWorkers;
+import org.carrel.launch.storage.FolderCheck;
 
 /// The requests to the privileged starter and its responses. `StarterWire` defines their encoding.
 final class StarterMessages {
@@ -66,6 +67,10 @@ final class StarterMessages {
         record Scan() implements Request {}
 
         record PrepareFolder(GroupFolder folder) implements Request {}
+
+        record CheckFolder(FolderCheck check) implements Request {}
+
+        record MeasureFolder(GroupFolder folder) implements Request {}
 
         record Clean(SessionLeader identity) implements Request {}
 
@@ -183,6 +188,10 @@ final class StarterMessages {
         record Done() implements Response {}
 
         record PreparedFolder(String path) implements Response {}
+
+        record CheckedFolder(FolderCheck.Result result) implements Response {}
+
+        record MeasuredFolder(long bytes) implements Response {}
 
         record Started(SessionLeader identity) implements Response {}
 

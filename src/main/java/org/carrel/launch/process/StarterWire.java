@@ -38,6 +38,7 @@ import org.carrel.launch.process.StarterMessages.Configuration;
 import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
 import org.carrel.launch.storage.FileWorkers;
+import org.carrel.launch.storage.FolderCheck;
 
 /// The wire format between the privileged starter and its parent Carrel process. A connection normally carries one
 /// request and one response. File transfers add frames; see `ChunkedBytes`. Both processes run the same build, so the
@@ -105,7 +106,9 @@ final class StarterWire {
         ERASE,
         PREPARE_SLEEP,
         SLEEP,
-        RUN_WORKSPACE_SCRIPT
+        RUN_WORKSPACE_SCRIPT,
+        CHECK_FOLDER,
+        MEASURE_FOLDER
     }
 
     private enum ResponseType {
@@ -129,7 +132,9 @@ final class StarterWire {
         PACKED,
         SLURM,
         PREPARED_FOLDER,
-        WORKSPACE_REPORT
+        WORKSPACE_REPORT,
+        CHECKED_FOLDER,
+        MEASURED_FOLDER
     }
 
     // ---- Messages
@@ -172,6 +177,13 @@ final class StarterWire {
                 case Request.Start(var job) -> write(writeEnum(out, RequestType.START), job);
                 case Request.PrepareFolder(var folder) ->
                     writeFolder(writeEnum(out, RequestType.PREPARE_FOLDER), folder);
+                case Request.CheckFolder(var check) -> {
+                    writeFolder(writeEnum(out, RequestType.CHECK_FOLDER), check.folder());
+                    out.writeBoolean(check.isExpected());
+                    write(out, check.protectAs().map(AccountId::value).orElse(""));
+                }
+                case Request.MeasureFolder(var folder) ->
+                    writeFolder(writeEnum(out, RequestType.MEASURE_FOLDER), folder);
                 case Request.SendSignal(var signal, var to) ->
                     write(writeEnum(writeEnum(out, RequestType.SEND_SIGNAL), signal), to);
                 case Request.MarkReady(var identity) -> write(writeEnum(out, RequestType.MARK_READY), identity);
@@ -282,6 +294,12 @@ final class StarterWire {
     static Request readRequest(ByteBuffer bytes) throws IOException {
         return decodeFully(bytes, in -> switch (readEnum(in, RequestType.values())) {
             case PREPARE_FOLDER -> new Request.PrepareFolder(groupFolder(in));
+            case CHECK_FOLDER ->
+                new Request.CheckFolder(new FolderCheck(
+                        groupFolder(in),
+                        readBoolean(in),
+                        Optional.of(text(in)).filter(it -> !it.isEmpty()).map(AccountId::new)));
+            case MEASURE_FOLDER -> new Request.MeasureFolder(groupFolder(in));
             case START -> new Request.Start(job(in));
             case SEND_SIGNAL -> new Request.SendSignal(readEnum(in, Signal.values()), identity(in));
             case MARK_READY -> new Request.MarkReady(identity(in));
@@ -341,6 +359,10 @@ final class StarterWire {
             switch (response) {
                 case Response.Done() -> writeEnum(out, ResponseType.DONE);
                 case Response.PreparedFolder(var path) -> write(writeEnum(out, ResponseType.PREPARED_FOLDER), path);
+                case Response.CheckedFolder(var result) ->
+                    writeEnum(writeEnum(out, ResponseType.CHECKED_FOLDER), result);
+                case Response.MeasuredFolder(var size) ->
+                    writeEnum(out, ResponseType.MEASURED_FOLDER).writeLong(size);
                 case Response.Started(var identity) -> write(writeEnum(out, ResponseType.STARTED), identity);
                 case Response.Measured(var usage) -> write(writeEnum(out, ResponseType.MEASURED), usage);
                 case Response.Found(var all) -> writeList(writeEnum(out, ResponseType.FOUND), all, StarterWire::write);
@@ -395,6 +417,8 @@ final class StarterWire {
         return decodeFully(bytes, in -> switch (readEnum(in, ResponseType.values())) {
             case DONE -> new Response.Done();
             case PREPARED_FOLDER -> new Response.PreparedFolder(text(in));
+            case CHECKED_FOLDER -> new Response.CheckedFolder(readEnum(in, FolderCheck.Result.values()));
+            case MEASURED_FOLDER -> new Response.MeasuredFolder(in.getLong());
             case STARTED -> new Response.Started(identity(in));
             case MEASURED -> new Response.Measured(usage(in));
             case FOUND -> new Response.Found(list(in, StarterWire::identity));

@@ -3,6 +3,7 @@ package org.carrel.server.command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -12,6 +13,7 @@ import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.launch.UserHomes;
 import org.carrel.launch.process.Directories;
+import org.carrel.launch.process.FolderStorage;
 import org.carrel.launch.process.HomesStorage;
 import org.carrel.launch.process.WrongOwners;
 import org.carrel.server.FeatureSet;
@@ -93,8 +95,24 @@ public final class StorageCommand implements Callable<Integer> {
             storage.accept();
         }
         if (Privileges.isRoot()) checkOwners(new WrongOwners(directories, PrivilegedStartup.uids(usable.settings())));
+        checkFolders(new FolderStorage(directories.homes()));
         System.out.println("This node uses the home directories in " + directories.homes() + ".");
         return 0;
+    }
+
+    private void checkFolders(FolderStorage folders) throws IOException, InterruptedException {
+        List<String> refused = new ArrayList<>();
+        for (var problem : folders.problems().entrySet()) {
+            String question = problem.getValue() + ". Continue without the files that the group folder had? [y/N] ";
+            if (accept && (yes || CommandEnvironment.ofThisProcess(List::of).confirm(question))) {
+                folders.accept(problem.getKey());
+                System.out.println(
+                        "Accepted the group folder " + problem.getKey().name() + " as it is now.");
+            } else refused.add(problem.getValue());
+        }
+        if (!refused.isEmpty())
+            throw new IOException("some group folders are not available: " + String.join(", ", refused) + "; "
+                    + UserHomes.FOLDER_ADVICE);
     }
 
     private void checkOwners(WrongOwners owners) throws IOException, InterruptedException {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FoldersTest {
     private static final GroupFolder LAB = new GroupFolder("lab", true);
     private static final List<FolderSettings> SETTINGS =
-            List.of(new FolderSettings(LAB, Set.of("lab"), Set.of(), Optional.empty()));
+            List.of(new FolderSettings(LAB, Set.of("lab"), Set.of(), Optional.empty(), Optional.empty()));
     private static final Session SESSION = ManySessions.live(1, "ada", "n1");
     private static final UserStatus MEMBER = new UserStatus.Active(Set.of("lab"));
     private final RestApiFixture fixture = new RestApiFixture();

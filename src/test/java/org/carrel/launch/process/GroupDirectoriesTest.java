@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.launch.GroupFolder;
+import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.support.ManySessions;
 import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,14 @@ class GroupDirectoriesTest {
     private GroupDirectories open(String machine) throws IOException {
         Directories directories = Directories.below(temporary.resolve(machine), Path.of("/run/unused"));
         Files.createDirectories(directories.homes());
-        return new GroupDirectories(directories, 69_999, systemGroups::contains);
+        return open(directories, systemGroups::contains);
+    }
+
+    static GroupDirectories open(Directories directories, GroupDirectories.SystemGroups groups) {
+        FileOwner root = new FileOwner(0, 0);
+        HomesDirectory homes = new HomesDirectory(
+                directories.homes(), true, root, _ -> root, _ -> directories.homes(), new FileTimeouts());
+        return new GroupDirectories(directories, homes, 69_999, groups);
     }
 
     private int gidOf(String machine, GroupFolder folder) throws Exception {
@@ -67,6 +76,7 @@ class GroupDirectoriesTest {
     void the_gid_is_not_taken_from_the_directory() throws Exception {
         int gid = gidOf("a", LAB);
         Files.setAttribute(open("a").prepare(LAB), "unix:gid", 4);
+        new FolderStorage(temporary.resolve("a/homes")).accept(LAB);
         assertThat(gidOf("a", LAB)).isEqualTo(gid);
     }
 

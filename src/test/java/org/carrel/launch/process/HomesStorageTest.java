@@ -73,7 +73,7 @@ class HomesStorageTest {
         LocalUserFiles files = start(shared);
         assertRefused(files);
         assertThatThrownBy(() -> files.owner(BEN)).isInstanceOf(HomesStorage.Unavailable.class);
-        assertThatThrownBy(() -> new GroupDirectories(shared, 0, _ -> false).prepare(new GroupFolder("lab", true)))
+        assertThatThrownBy(() -> GroupDirectoriesTest.open(shared, _ -> false).prepare(new GroupFolder("lab", true)))
                 .isInstanceOf(HomesStorage.Unavailable.class);
         assertThat(shared.homes()).isEmptyDirectory();
 

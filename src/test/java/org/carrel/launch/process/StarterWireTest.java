@@ -36,6 +36,7 @@ import org.carrel.launch.process.StarterMessages.Configuration;
 import org.carrel.launch.process.StarterMessages.Request;
 import org.carrel.launch.process.StarterMessages.Response;
 import org.carrel.launch.storage.FileWorkers;
+import org.carrel.launch.storage.FolderCheck;
 import org.junit.jupiter.api.Test;
 
 class StarterWireTest {
@@ -69,6 +70,9 @@ class StarterWireTest {
             new Request.Measure(IDENTITY),
             new Request.Scan(),
             new Request.PrepareFolder(new GroupFolder("lab", true)),
+            new Request.CheckFolder(new FolderCheck(
+                    new GroupFolder("lab", true), true, Optional.of(new AccountId("_data.folder.lab~0")))),
+            new Request.MeasureFolder(new GroupFolder("lab", true)),
             new Request.Clean(IDENTITY),
             new Request.Forget(ID),
             new Request.Pack(ADA, true),
@@ -110,6 +114,8 @@ class StarterWireTest {
 
     private static final List<Response> RESPONSES = List.of(
             new Response.Done(),
+            new Response.CheckedFolder(FolderCheck.Result.PROTECTED),
+            new Response.MeasuredFolder(5),
             new Response.PreparedFolder("/homes/.folders/lab"),
             new Response.Started(IDENTITY),
             new Response.Measured(new Usage(Long.MAX_VALUE, 1L << 40, 17, true)),

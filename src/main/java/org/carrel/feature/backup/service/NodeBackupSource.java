@@ -11,13 +11,19 @@ import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.service.BackupService.Content;
+import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.usage.api.LedgerSnapshots;
 import org.carrel.launch.storage.HomeFiles;
 import org.carrel.server.host.StateDirectory;
 
 /// Provides this node's parts of a backup. `NodeRestore` puts the parts back.
 public record NodeBackupSource(
-        Settings settings, Path settingsFile, LiveAppCatalog catalog, HomeFiles homes, LedgerSnapshots ledger)
+        Settings settings,
+        Path settingsFile,
+        LiveAppCatalog catalog,
+        HomeFiles homes,
+        LedgerSnapshots ledger,
+        List<AttachedHomes> attached)
         implements NodeBackup.Source {
     @Override
     public Content content() throws IOException {
@@ -58,6 +64,7 @@ public record NodeBackupSource(
         if (!inputs.areValid())
             missing.add(
                     "the backup has no valid settings, because " + settingsFile + " has errors; see `carrel check`");
+        for (AttachedHomes source : attached) missing.addAll(source.missingFromBackup());
         return missing;
     }
 

@@ -260,6 +260,9 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     /// Checks that this node's copy of the home directory has the user's current files. If that is in doubt,
     /// returns the reason.
     private Optional<String> reasonNotToSend(Owner user) throws IOException, InterruptedException {
+        if (homes.isPinned(user))
+            return Optional.of("the settings of " + homes.me() + " keep " + user
+                    + " on that node; change the folder's `node` instead");
         if (!homes.gate().awaitChecked(user))
             return Optional.of(
                     "the home directory of " + user + " is being compared with its replica; try again in a minute");

@@ -22,6 +22,7 @@ import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.launch.storage.StoredCopies;
 import org.carrel.session.Homes;
@@ -48,6 +49,7 @@ public final class LocalHomes implements Homes, HomeGuard {
 
     private volatile Consumer<Owner> useListener = _ -> {};
     private volatile Function<SessionKey, Set<Owner>> homesAtStart = _ -> Set.of();
+    private volatile Optional<AttachedHomes> attached = Optional.empty();
     private final FormerHomes formerHomes = new FormerHomes();
     private final Map<Owner, AccountId> ownersAtStart = new HashMap<>();
 
@@ -128,9 +130,21 @@ public final class LocalHomes implements Homes, HomeGuard {
         }
     }
 
-    /// Returns whether the user's files are being changed outside a session.
+    /// Returns whether the files are being changed outside a session, or by the sessions of other owners.
     boolean isBeingWritten(Owner user) {
-        return writers.contains(user);
+        return writers.contains(user) || attachedInUse().contains(user);
+    }
+
+    public void follow(AttachedHomes source) {
+        attached = Optional.of(source);
+    }
+
+    private Set<Owner> attachedInUse() {
+        return attached.map(it -> it.writers().keySet()).orElse(Set.of());
+    }
+
+    boolean isPinned(Owner owner) {
+        return attached.filter(it -> it.isPinned(owner)).isPresent();
     }
 
     /// Sets the listener that is called when a session starts in a home, and after a change outside a session.
@@ -249,7 +263,9 @@ public final class LocalHomes implements Homes, HomeGuard {
                 .filter(session ->
                         session.node().equals(me()) && session.state().isLive())
                 .flatMap(session -> homesOf(session.key()));
-        return Stream.concat(withSessions, writers.stream()).collect(Collectors.toSet());
+        return Stream.of(withSessions, writers.stream(), attachedInUse().stream())
+                .flatMap(Function.identity())
+                .collect(Collectors.toSet());
     }
 
     /// Returns the owners of the home directories in which a session has started since the last call. Unlike

@@ -1,0 +1,214 @@
+package org.carrel.feature.folders;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
+import org.carrel.base.file.FileTimeouts;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
+import org.carrel.feature.homes.api.AttachedHomes;
+import org.carrel.feature.homes.api.HomeAlerts;
+import org.carrel.launch.UserHomes;
+import org.carrel.launch.storage.FolderCheck;
+import org.carrel.server.NodeContext;
+
+/// Watches the writable folders in the settings, brings them to their nodes, and reports those that are at risk.
+final class FolderMonitor implements HomeAlerts, AttachedHomes {
+    private static final AlertType UNAVAILABLE = AlertType.error(
+                    "folder.unavailable",
+                    "the group folder {folder} is not available on {node}: {cause}",
+                    UserHomes.FOLDER_ADVICE)
+            .per("folder");
+    private static final AlertType UNPROTECTED = AlertType.warning(
+                    "folder.unprotected",
+                    "the group folder {folder} has no replica, snapshots or backup",
+                    "set `folders.{folder}.protect` to true if there is disk space for the copies, or to false if you"
+                            + " back it up yourself")
+            .per("folder")
+            .clusterWide();
+    private static final AlertType NO_NODE = AlertType.error(
+                    "folder.no-node",
+                    "the group folder {folder} is set to the node {node}, which is unknown or not responding",
+                    "start that node, or correct `folders.{folder}.node`. If the node is lost, first run"
+                            + " `carrel home restore {owner}`")
+            .per("folder")
+            .clusterWide();
+    private static final AlertType MOVING = AlertType.warning(
+                    "folder.moving",
+                    "the group folder {folder} has not moved from {from} to {node} yet: {cause}",
+                    "Carrel will retry. Stop the members' sessions on {from}. If that node is lost, run"
+                            + " `carrel home restore {owner}`")
+            .per("folder");
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final NodeContext node;
+    private final NodeName me;
+    private final Supplier<List<FolderSettings>> settings;
+    private final WritableFolders folders;
+    private final FolderGrants grants;
+    private final FileTimeouts timeouts = new FileTimeouts();
+    private final Map<String, Checked> checked = new HashMap<>();
+    private volatile Map<String, Alert> alerts = Map.of();
+
+    /// A check is repeated only when its inputs change, because it wakes the privileged starter.
+    private record Checked(List<Object> inputs, FolderCheck.Result result) {}
+
+    FolderMonitor(
+            NodeContext node, Supplier<List<FolderSettings>> settings, WritableFolders folders, FolderGrants grants) {
+        this.node = node;
+        this.me = node.settings.node().name();
+        this.settings = settings;
+        this.folders = folders;
+        this.grants = grants;
+    }
+
+    /// Checks all folders once. Only one thread at a time may call this method.
+    /// @return whether there are folders to watch
+    boolean update(View view) throws InterruptedException {
+        List<FolderSettings> all = writable();
+        Map<String, Alert> found = new TreeMap<>();
+        for (FolderSettings folder : all) {
+            Optional<Alert> local = localProblem(folder);
+            nodeProblem(folder, view).or(() -> local).ifPresent(it -> found.put(folder.name(), it));
+        }
+        checked.keySet().retainAll(all.stream().map(FolderSettings::name).toList());
+        alerts = found;
+        return !all.isEmpty();
+    }
+
+    private static Optional<Alert> nodeProblem(FolderSettings folder, View view) {
+        return folder.node()
+                .filter(name -> {
+                    OtherNode other = view.others().get(name);
+                    return other == null ? !view.hasNode(name) : other.state() == OtherNode.State.UNREACHABLE;
+                })
+                .map(name -> NO_NODE.with(
+                        "folder",
+                        folder.name(),
+                        "node",
+                        name,
+                        "owner",
+                        folder.folder().owner()));
+    }
+
+    private Optional<Alert> localProblem(FolderSettings folder) throws InterruptedException {
+        Optional<NodeName> elsewhere = elsewhere(folder);
+        try {
+            if (elsewhere.isEmpty())
+                return awaitsDecision(folder, checkIfChanged(folder))
+                        ? Optional.of(UNPROTECTED.with("folder", folder.name()))
+                        : Optional.empty();
+            if (!isPinned(folder)) return Optional.empty();
+            return Optional.of(MOVING.with(
+                    "folder",
+                    folder.name(),
+                    "from",
+                    elsewhere.get(),
+                    "node",
+                    me,
+                    "owner",
+                    folder.folder().owner(),
+                    "cause",
+                    folders.bringHere(folder)));
+        } catch (IOException failed) {
+            checked.remove(folder.name());
+            return Optional.of(UNAVAILABLE.with("folder", folder.name(), "node", me, "cause", failed.getMessage()));
+        }
+    }
+
+    private FolderCheck.Result checkIfChanged(FolderSettings folder) throws IOException, InterruptedException {
+        Path directory = folders.directory(folder);
+        String version = timeouts.run(
+                directory,
+                TIMEOUT,
+                () -> Files.exists(directory)
+                        ? Files.readAttributes(directory, "unix:dev,ino,gid,lastModifiedTime")
+                                .toString()
+                        : "");
+        List<Object> inputs = List.of(folder, folders.location(folder), folders.isExpected(folder), version);
+        Checked last = checked.get(folder.name());
+        if (last == null || !last.inputs().equals(inputs)) {
+            last = new Checked(inputs, folders.check(folder));
+            checked.put(folder.name(), last);
+        }
+        return last.result();
+    }
+
+    private static boolean awaitsDecision(FolderSettings folder, FolderCheck.Result result) {
+        return result == FolderCheck.Result.UNPROTECTED && folder.protect().isEmpty();
+    }
+
+    @Override
+    public List<String> missingFromBackup() throws InterruptedException {
+        List<String> missing = new ArrayList<>();
+        for (FolderSettings folder : writable()) {
+            if (elsewhere(folder).isPresent() || !folder.protect().orElse(true)) continue;
+            String prefix = "the group folder " + folder.name() + " was not backed up: ";
+            try {
+                if (folders.check(folder) == FolderCheck.Result.UNPROTECTED)
+                    missing.add(prefix + "it is not protected yet; set `folders." + folder.name() + ".protect`");
+            } catch (IOException failed) {
+                missing.add(prefix + failed.getMessage());
+            }
+        }
+        return missing;
+    }
+
+    @Override
+    public Map<Owner, Set<SessionId>> writers() {
+        return grants.writers();
+    }
+
+    @Override
+    public boolean isPinned(Owner owner) {
+        return find(owner).filter(this::isPinned).isPresent();
+    }
+
+    private boolean isPinned(FolderSettings folder) {
+        return folder.node().equals(Optional.of(me));
+    }
+
+    @Override
+    public long measureBytes(Owner owner) throws IOException, InterruptedException {
+        return node.apps.processLauncher.measureFolder(find(owner)
+                .orElseThrow(() -> new IOException("the folder is not in the settings"))
+                .folder());
+    }
+
+    boolean reports(String folder) {
+        return alerts.containsKey(folder);
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        return alerts.values().stream().limit(MAX_ALERTS).toList();
+    }
+
+    private Optional<NodeName> elsewhere(FolderSettings folder) {
+        return folders.location(folder).filter(it -> !it.equals(me));
+    }
+
+    private Optional<FolderSettings> find(Owner owner) {
+        return writable().stream()
+                .filter(it -> it.folder().owner().equals(owner))
+                .findFirst();
+    }
+
+    private List<FolderSettings> writable() {
+        return settings.get().stream().filter(it -> it.folder().writable()).toList();
+    }
+}

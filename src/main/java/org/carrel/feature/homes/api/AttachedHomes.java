@@ -1,0 +1,22 @@
+package org.carrel.feature.homes.api;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.Owner;
+
+/// The homes that sessions use in addition to their own: the writable group folders.
+public interface AttachedHomes {
+    /// Returns the sessions on this node that can write to each home. Must not block.
+    Map<Owner, Set<SessionId>> writers();
+
+    /// Returns whether the settings keep the home on this node.
+    boolean isPinned(Owner owner);
+
+    long measureBytes(Owner owner) throws IOException, InterruptedException;
+
+    /// Returns a message for each of this node's homes that a backup cannot include.
+    List<String> missingFromBackup() throws InterruptedException;
+}

@@ -1,0 +1,216 @@
+package org.carrel.launch.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import org.carrel.base.BytePipe;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
+import org.carrel.launch.GroupFolder;
+import org.carrel.launch.process.SessionDirectory.FileOwner;
+import org.carrel.launch.storage.FolderCheck;
+import org.carrel.support.Needs;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the identity and the copies of a writable group folder, with real uids, tar and rsync.
+@Needs({Needs.Thing.ROOT, Needs.Thing.RSYNC})
+class FolderCopiesTest {
+    /// The longest possible name does not fit in an owner's name.
+    private static final GroupFolder LAB = new GroupFolder("lab".repeat(21), true);
+    private static final Owner OWNER = LAB.owner();
+    private static final int ADA = 69_001;
+    private static final int BEN = 69_002;
+
+    @TempDir
+    Path root;
+
+    private ProcessLauncher n1;
+    private ProcessLauncher n2;
+    private Path folder;
+
+    @BeforeEach
+    void open() throws Exception {
+        SessionDirectory.chmod(root, 0711);
+        n1 = launcher("n1");
+        n2 = launcher("n2");
+        folder = n1.prepareFolder(LAB);
+        assertThat(run(ADA, folder, "mkdir sub; echo plan >sub/plan; chmod 0 sub/plan; chmod 700 sub; ln -s /etc link"))
+                .isEmpty();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        n1.close();
+        n2.close();
+    }
+
+    private ProcessLauncher launcher(String node) throws IOException {
+        Directories directories = Directories.below(root.resolve(node), root.resolve("run-" + node));
+        return ProcessLauncher.of(
+                directories,
+                LocalProcessControl.ofRoot(
+                        directories,
+                        new FileOwner(69_999, 69_999),
+                        new Uids(root.resolve(node + "/uids")),
+                        Cgroups.none()));
+    }
+
+    private static String run(int member, Path folder, String script) throws Exception {
+        try (UserProgram shell = FolderFiles.startAsMember(
+                folder,
+                new FileOwner(member, member),
+                List.of("sh", "-c", "exec 2>&1; umask 077; cd \"$0\" || exit; " + script, folder.toString()),
+                Map.of())) {
+            return new String(shell.output().readAllBytes(), StandardCharsets.UTF_8).strip();
+        }
+    }
+
+    private static FolderCheck.Result protect(ProcessLauncher node) throws Exception {
+        return node.checkFolder(new FolderCheck(LAB, true, Optional.of(new AccountId(OWNER + "~0"))));
+    }
+
+    private interface Receiver {
+        void receive(InputStream from, OutputStream to) throws Exception;
+    }
+
+    private void send(StoredCopy copy, Receiver receiver) throws Exception {
+        try (var threads = Executors.newCachedThreadPool();
+                BytePipe data = new BytePipe();
+                BytePipe requests = new BytePipe()) {
+            threads.submit(() -> {
+                n1.replicas().serve(copy, OWNER, requests.input(), data.output());
+                return null;
+            });
+            receiver.receive(data.input(), requests.output());
+        }
+    }
+
+    private void replicate() throws Exception {
+        StoredCopy home = n1.copies().find(OWNER, StoredCopy.Kind.HOME);
+        HomeLabel label =
+                home.label().with(new HomeLabel.Transfer(new NodeName("n1"), Instant.now(), Instant.EPOCH, ""));
+        send(home, (from, to) -> n2.replicas().receive(OWNER, label, 1 << 30, from, to));
+    }
+
+    private void assertMembersCanWork(ProcessLauncher node) throws Exception {
+        Path copy = node.prepareFolder(LAB);
+        assertThat(copy).endsWith(Path.of(".folders", LAB.name()));
+        assertThat(run(ADA, copy, "echo new >sub/new; echo more >>sub/plan; cat sub/plan; readlink link"))
+                .isEqualTo("plan\nmore\n/etc");
+        assertThat(run(BEN, copy, "echo too >>sub/new; cat sub/new")).isEqualTo("new\ntoo");
+        assertThat(Files.readAttributes(copy, "unix:uid,mode")).isEqualTo(Map.of("uid", 0, "mode", 042770));
+        assertThat(node.homes().present()).containsExactly(OWNER);
+    }
+
+    @Test
+    void a_folder_is_a_home_only_after_it_was_protected() throws Exception {
+        assertThat(n1.checkFolder(new FolderCheck(LAB, true, Optional.empty())))
+                .isEqualTo(FolderCheck.Result.UNPROTECTED);
+        assertThat(n1.homes().present()).isEmpty();
+        assertThat(n1.copies().all()).isEmpty();
+
+        protect(n1);
+        assertThat(n1.copies().all()).extracting(StoredCopy::content).containsExactly(StoredCopy.Content.FILES);
+    }
+
+    @Test
+    void a_backup_has_files_of_any_owner_and_mode_and_a_restore_keeps_the_newer_files_aside() throws Exception {
+        protect(n1);
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        assertThat(n1.homes().packInUse(OWNER, archive)).isEmpty();
+        run(BEN, folder, "echo later >later");
+        for (ProcessLauncher node : List.of(n1, n2)) {
+            node.homes().unpack(OWNER, new ByteArrayInputStream(archive.toByteArray()));
+            assertMembersCanWork(node);
+        }
+        assertThat(n1.homesDirectory()).isDirectoryRecursivelyContaining("glob:**/.aside.*/later");
+    }
+
+    @Test
+    void a_replica_becomes_the_folder_and_gets_the_files_that_it_missed() throws Exception {
+        protect(n1);
+        replicate();
+        n2.replicas().restore(OWNER);
+        Path recovered = n2.prepareFolder(LAB);
+
+        run(BEN, folder, "echo late >late; chmod 600 late");
+        n1.copies().hold(n1.copies().find(OWNER, StoredCopy.Kind.HOME), false);
+        send(
+                n1.copies().all().getFirst(),
+                (from, to) -> n2.replicas().receiveIntoFolder(OWNER, "old", 1 << 30, from, to));
+
+        assertThat(run(BEN, recovered, "find old -type f; cat old/late")).isEqualTo("old/late\nlate");
+        assertMembersCanWork(n2);
+        assertThat(new FolderStorage(n1.homesDirectory()).problems()).isEmpty();
+    }
+
+    @Test
+    void a_missing_or_different_directory_is_refused_until_it_is_accepted() throws Exception {
+        protect(n1);
+        Path original = Files.move(folder, root.resolve("original"));
+        assertRefused("is missing");
+        Files.createDirectories(folder.resolve("other"));
+        assertRefused("is not the directory");
+        Files.delete(folder.resolve("other"));
+        Files.setAttribute(folder, "unix:gid", FolderFiles.gidOf(original));
+        assertRefused("is not the directory");
+
+        new FolderStorage(n1.homesDirectory()).accept(LAB);
+        assertThat(n1.prepareFolder(LAB)).isEmptyDirectory();
+    }
+
+    private void assertRefused(String reason) throws Exception {
+        assertThatThrownBy(() -> n1.prepareFolder(LAB)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> n1.homes().packInUse(OWNER, OutputStream.nullOutputStream()))
+                .hasMessageContaining(reason);
+        assertThat(n1.copies().all()).noneMatch(copy -> copy.content() == StoredCopy.Content.EMPTY);
+        assertThat(new FolderStorage(n1.homesDirectory()).problems()).containsOnlyKeys(LAB);
+    }
+
+    @Test
+    void a_folder_that_the_cluster_knows_is_not_created_on_a_new_disk() throws Exception {
+        assertThat(n2.checkFolder(new FolderCheck(LAB, false, Optional.empty())))
+                .isEqualTo(FolderCheck.Result.ABSENT);
+        assertThatThrownBy(() -> protect(n2)).hasMessageContaining("is missing");
+        new FolderStorage(n2.homesDirectory()).accept(LAB);
+        assertThat(protect(n2)).isEqualTo(FolderCheck.Result.PROTECTED);
+    }
+
+    @Test
+    void a_folder_keeps_its_identity_when_it_is_copied_or_emptied() throws Exception {
+        protect(n1);
+        Path original = Files.move(folder, root.resolve("original"));
+        assertThat(new ProcessBuilder("cp", "-a", original.toString(), folder.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        assertThat(n1.prepareFolder(LAB)).isNotEmptyDirectory();
+        run(ADA, folder, "rm -rf sub link");
+        assertThat(n1.prepareFolder(LAB)).isEmptyDirectory();
+    }
+
+    @Test
+    void private_files_count_toward_the_size() throws Exception {
+        run(ADA, folder, "head -c 1M /dev/urandom >sub/data");
+        assertThat(n1.measureFolder(LAB)).isBetween(1L << 20, 2L << 20);
+    }
+}
