@@ -3,6 +3,8 @@ package org.carrel.compatibility;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.ArgSpec;
@@ -12,19 +14,38 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// Collects the commands, options and parameters from the argument parser's model. Hidden commands and options are
 /// included, because one version passes them to another during an upgrade.
-final class CommandFacts {
+public final class CommandFacts {
     private static final String PROBE = "compatibility-probe";
 
     private CommandFacts() {}
 
     static InterfaceFacts collect(Path home) throws ReflectiveOperationException {
+        InterfaceFacts facts = new InterfaceFacts();
+        addCommand(facts, "carrel", root(home));
+        return facts;
+    }
+
+    /// Returns the full name of every command, such as `carrel user add`.
+    public static List<String> names(Path home) throws ReflectiveOperationException {
+        return namesBelow("carrel", root(home));
+    }
+
+    private static List<String> namesBelow(String parent, CommandSpec command) {
+        List<String> names = new ArrayList<>();
+        command.subcommands().forEach((name, line) -> {
+            if (name.equals(PROBE)) return;
+            names.add(parent + " " + name);
+            names.addAll(namesBelow(parent + " " + name, line.getCommandSpec()));
+        });
+        return names;
+    }
+
+    private static CommandSpec root(Path home) throws ReflectiveOperationException {
         // A command that is added to the command line can reach all the others through its parent.
         CommandSpec probe = CommandSpec.create();
         EntryPoints.run(
                 Map.of(), home, new PrintStream(OutputStream.nullOutputStream()), Map.of(PROBE, () -> probe), "-V");
-        InterfaceFacts facts = new InterfaceFacts();
-        addCommand(facts, "carrel", probe.root());
-        return facts;
+        return probe.root();
     }
 
     private static void addCommand(InterfaceFacts facts, String name, CommandSpec command) {

@@ -65,7 +65,7 @@ public record PublishClient(String portal, String key) {
 
     /// Packs the files into a bundle.
     /// @param files the file contents by file name, including `manifest.json`
-    static byte[] bundle(Map<String, String> files) throws IOException {
+    public static byte[] bundle(Map<String, String> files) throws IOException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(packed), "UTF-8")) {
             for (var file : files.entrySet()) {

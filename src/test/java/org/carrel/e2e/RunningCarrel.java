@@ -260,7 +260,12 @@ public final class RunningCarrel implements AutoCloseable {
 
     /// Runs a local Carrel command with this instance's settings and without a token.
     public CommandResult command(String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(ProgramJar.command());
+        return commandOf(ProgramJar.command(), arguments);
+    }
+
+    /// @param version the command that runs a version of Carrel
+    public CommandResult commandOf(List<String> version, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(version);
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("CARREL_"));
@@ -284,13 +289,17 @@ public final class RunningCarrel implements AutoCloseable {
         for (RunningCarrel node : nodes) {
             node.process = together;
             node.sharesJvm = true;
-            node.awaitReady();
+            node.awaitReady(TIMEOUT);
         }
     }
 
     public void startAgain() throws Exception {
+        startAgain(TIMEOUT);
+    }
+
+    public void startAgain(Duration timeout) throws Exception {
         process = spawn().toHandle();
-        awaitReady();
+        awaitReady(timeout);
     }
 
     JsonNode get(String user, String path) throws Exception {
@@ -409,11 +418,15 @@ public final class RunningCarrel implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) throws Exception {
+        await(what, TIMEOUT, condition);
+    }
+
+    private static void await(String what, Duration timeout, BooleanSupplier condition) throws Exception {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            if (waited.compareTo(TIMEOUT) > 0)
-                throw new TimeoutException("waited " + TIMEOUT + " for: " + what + recentOutput());
+            if (waited.compareTo(timeout) > 0)
+                throw new TimeoutException("waited " + timeout + " for: " + what + recentOutput());
             Thread.sleep(Await.pauseAfter(waited).plusMillis(40));
         }
     }
@@ -473,8 +486,8 @@ public final class RunningCarrel implements AutoCloseable {
         return builder.start();
     }
 
-    private void awaitReady() throws Exception {
-        await("the program to be ready", () -> {
+    private void awaitReady(Duration timeout) throws Exception {
+        await("the program to be ready", timeout, () -> {
             if (!process.isAlive()) throw new AssertionError("carrel ended: " + outputText());
             try {
                 var request = HttpRequest.newBuilder(URI.create(portal() + "/health/ready"))

@@ -9,9 +9,29 @@ public final class LoopDisk implements AutoCloseable {
     private final Path at;
 
     public LoopDisk(Path at) throws IOException {
+        this(at, 16);
+    }
+
+    public LoopDisk(Path at, int megabytes) throws IOException {
         this.at = Files.createDirectories(at);
-        run("truncate -s 16M \"$1.img\" && /sbin/mkfs.ext4 -q \"$1.img\"");
+        run("truncate -s " + megabytes + "M \"$1.img\" && /sbin/mkfs.ext4 -q -m 0 \"$1.img\"");
         mount();
+    }
+
+    public Path at() {
+        return at;
+    }
+
+    /// Uses up all free space. Flushing releases blocks that ext4 had reserved, so they are filled in a second pass.
+    public void fill() throws IOException {
+        run("""
+                mountpoint -q "$1" && cd "$1" || exit
+                fallocate -l $(($(df -B1 --output=avail . | tail -1) - 4000000)) filler
+                cat /dev/zero >>filler; sync -f .; ! cat /dev/zero >>filler""");
+    }
+
+    public void free() throws IOException {
+        run("rm \"$1/filler\" && sync -f \"$1\"");
     }
 
     public void mount() throws IOException {
@@ -22,8 +42,13 @@ public final class LoopDisk implements AutoCloseable {
         run("umount -l \"$1\"");
     }
 
-    /// Discards everything that has not reached the disk. Unmounting flushes, so the image is copied first.
+    /// Discards everything that has not reached the disk. EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH stops all
+    /// writes at one instant. The image is copied, because another mount namespace may keep the old one mounted.
     public void cutPower() throws IOException {
+        run("""
+                mountpoint -q "$1" &&
+                perl -e 'open(D, "<", shift) && ioctl(D, 0x8004587d, $flags = pack("L", 2)) or die $!' "$1"
+                """);
         run("cp \"$1.img\" \"$1.cut\" && umount -l \"$1\" && mv \"$1.cut\" \"$1.img\"");
         mount();
     }

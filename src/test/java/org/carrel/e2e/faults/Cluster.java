@@ -4,34 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.carrel.e2e.ThreeMachines.NUMBERS;
 
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.carrel.e2e.RunningCarrel;
-import org.carrel.e2e.SimpleHttp;
 import org.carrel.e2e.ThreeMachines;
 import org.carrel.e2e.faults.Gateway.Refused;
 import org.carrel.support.Await;
-import org.carrel.support.SmallDisk;
+import org.carrel.support.LoopDisk;
 
 /// Three real nodes, each with its own network and its own disk, and the means to break and repair them.
 final class Cluster implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    /// Files in these directories belong to a transfer that has not finished.
-    private static final String UNFINISHED = ".*/(incoming|returned|\\.arriving\\.[^/]*)/.*";
+    /// A user in the users file whose rights never change.
+    static final String OBSERVER = "ada";
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final int DISK_MEGABYTES = 2048;
 
     final List<Gateway> gateways = new ArrayList<>();
 
-    private final Path directory;
+    final Path directory;
+
+    private final List<String> ownSettings = new ArrayList<>();
     private final ThreeMachines machines = new ThreeMachines(0);
-    private final List<SmallDisk> disks = new ArrayList<>();
+    private final List<LoopDisk> disks = new ArrayList<>();
 
     /// @param directory for the disks and the backups
     Cluster(Path directory) throws Exception {
@@ -42,33 +44,62 @@ final class Cluster implements AutoCloseable {
     }
 
     /// @param program the command of another version, or an empty list for this version
-    void start(List<String> program) throws Exception {
-        for (int number : NUMBERS) {
-            Path state = machines.node(number).state();
-            machines.node(number).program = program;
-            disks.add(newDisk(number));
-            Files.createSymbolicLink(state.resolve("n"), disks.getLast().at());
-            Files.writeString(
-                    state.resolve("carrel.yaml"),
-                    "  notes: " + AppSession.appSettings() + "\nhomes: {replicas: {every: 5s}}\n",
-                    StandardOpenOption.APPEND);
-        }
-        machines.start();
+    /// @param settings more entries of the section `apps`, followed by other sections
+    void start(List<String> program, String settings) throws Exception {
         for (int number : NUMBERS) {
             RunningCarrel node = machines.node(number);
-            gateways.add(new Gateway(number, node, new SimpleHttp(node.portal()), node.token("admin")));
+            Log.line("n%d runs in %s", number, node.state());
+            node.program = program;
+            // The optimizing compiler would cost more than it saves before the next restart.
+            node.environment.put("CARREL_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+            disks.add(newDisk(number));
+            Files.createSymbolicLink(node.state().resolve("n"), disks.getLast().at());
+            Path users = node.state().resolve("users");
+            Files.writeString(
+                    users,
+                    Files.readString(users).replaceFirst("(?m)^" + OBSERVER + ":.*", "$0publishers," + Account.TEAM));
+            ownSettings.add(Files.readString(node.state().resolve("carrel.yaml")));
+            writeSettings(number, settings);
+            node.startAgain(TIMEOUT);
+            HttpClient http =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+            gateways.add(new Gateway(number, node, http, node.token("admin")));
         }
+        awaitAllUp();
     }
 
-    private SmallDisk newDisk(int number) {
-        return new SmallDisk(directory.resolve("disk" + number), 256, 500_000);
+    /// Replaces the node's settings file in one step.
+    void writeSettings(int number, String settings) throws IOException {
+        Path file = machines.node(number).state().resolve("carrel.yaml");
+        String text = ownSettings.get(number - 1) + settings + "\nhomes: {replicas: {every: 10s}}\n";
+        Files.move(Files.writeString(file.resolveSibling("next"), text), file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private LoopDisk newDisk(int number) throws IOException {
+        Files.deleteIfExists(directory.resolve("disk" + number + ".img"));
+        LoopDisk disk = new LoopDisk(directory.resolve("disk" + number), DISK_MEGABYTES);
+        Files.delete(disk.at().resolve("lost+found"));
+        Files.setPosixFilePermissions(disk.at(), PosixFilePermissions.fromString("rwx--x--x"));
+        return disk;
+    }
+
+    /// Runs a command of the version that the node runs.
+    RunningCarrel.CommandResult command(Gateway at, String... arguments) throws Exception {
+        RunningCarrel node = at.node();
+        return node.program.isEmpty() ? node.command(arguments) : node.commandOf(node.program, arguments);
+    }
+
+    /// Whether an administrator sees an alert that contains the text.
+    boolean hasAlertAbout(String text) throws Exception {
+        for (Gateway gateway : gateways) if (gateway.list("troubles").toString().contains(text)) return true;
+        return false;
     }
 
     List<Gateway> allBut(Gateway node) {
         return gateways.stream().filter(other -> other != node).toList();
     }
 
-    SmallDisk diskOf(Gateway node) {
+    LoopDisk diskOf(Gateway node) {
         return disks.get(node.number() - 1);
     }
 
@@ -87,17 +118,18 @@ final class Cluster implements AutoCloseable {
 
     void cutPower(Gateway node) throws Exception {
         machines.cutPower(node.number());
+        diskOf(node).cutPower();
     }
 
     void powerOn(Gateway node) throws Exception {
         reconnect();
-        node.node().startAgain();
+        node.node().startAgain(TIMEOUT);
     }
 
     /// Restarts Carrel on the node. Its sessions keep running.
     void setClock(Gateway node, Duration offset) throws Exception {
         node.node().kill9();
-        node.node().environment.clear();
+        node.node().environment.remove("LD_PRELOAD");
         if (!offset.isZero())
             node.node()
                     .environment
@@ -106,7 +138,7 @@ final class Cluster implements AutoCloseable {
                             "FAKETIME", "%+d".formatted(offset.toSeconds()),
                             "FAKETIME_DONT_FAKE_MONOTONIC", "1",
                             "FAKETIME_FORCE_MONOTONIC_FIX", "0"));
-        node.node().startAgain();
+        node.node().startAgain(TIMEOUT);
         awaitAllUp();
     }
 
@@ -116,41 +148,23 @@ final class Cluster implements AutoCloseable {
         disks.set(node.number() - 1, newDisk(node.number()));
     }
 
-    /// Replaces the previous backup.
+    /// Replaces the previous backup, unless the command reports that the new one is incomplete.
     void backUp(Gateway node) throws Exception {
-        Files.deleteIfExists(directory.resolve("backup.age"));
-        withBackup(node, "backup");
+        Path next = directory.resolve("next.age");
+        Files.deleteIfExists(next);
+        var result = command(node, "backup", next.toString(), passphraseOption());
+        if (result.status() != 0) throw new Refused(result.output());
+        Files.move(next, directory.resolve("backup.age"), StandardCopyOption.REPLACE_EXISTING);
     }
 
     void restore(Gateway node) throws Exception {
-        withBackup(node, "restore", "--yes", "--node=" + node, "--keep-settings");
-    }
-
-    private void withBackup(Gateway node, String... command) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of(command));
-        arguments.add(directory.resolve("backup.age").toString());
-        arguments.add("--passphrase-file=" + directory.resolve("passphrase"));
-        RunningCarrel.CommandResult result = node.node().command(arguments.toArray(String[]::new));
+        String backup = directory.resolve("backup.age").toString();
+        var result = command(node, "restore", backup, "--yes", "--node=" + node, "--keep-settings", passphraseOption());
         assertThat(result.status()).as(result.output()).isZero();
     }
 
-    /// The users' files that are stored on the node's disk, in a home or in a copy.
-    Set<String> filesOn(Gateway node) throws IOException {
-        Set<String> files = new HashSet<>();
-        for (String path : pathsOn(node))
-            if (!path.matches(UNFINISHED)) files.add(Path.of(path).getFileName().toString());
-        return files;
-    }
-
-    /// Uses find(1), which continues when a running node renames or deletes a directory.
-    List<String> pathsOn(Gateway node) throws IOException {
-        String homes = diskOf(node).at().resolve("homes").toString();
-        Process find = new ProcessBuilder("find", homes, "-name", AppSession.FILE_PREFIX + "*", "-size", "+0")
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (var output = find.inputReader()) {
-            return output.lines().toList();
-        }
+    private String passphraseOption() {
+        return "--passphrase-file=" + directory.resolve("passphrase");
     }
 
     /// Waits until the other nodes have noticed that this node does not respond.
@@ -166,7 +180,7 @@ final class Cluster implements AutoCloseable {
         Await.until(observer + " sees " + node + (up ? " up" : " down"), TIMEOUT, () -> {
             try {
                 return observer.stateOf(node).filter("up"::equals).isPresent() == up;
-            } catch (Refused tokenNotReceivedYet) {
+            } catch (Refused | IOException notReadyYet) {
                 return false;
             }
         });
@@ -175,9 +189,9 @@ final class Cluster implements AutoCloseable {
     @Override
     public void close() throws Exception {
         try (machines) {
-            for (Gateway gateway : gateways) gateway.http().close();
+            for (Gateway gateway : gateways) gateway.http().shutdownNow();
         } finally {
-            for (SmallDisk disk : disks) disk.close();
+            for (LoopDisk disk : disks) disk.close();
         }
     }
 }

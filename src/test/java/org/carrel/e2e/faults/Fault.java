@@ -1,16 +1,16 @@
 package org.carrel.e2e.faults;
 
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 
 /// The faults that can affect one node, the victim, during a round.
 enum Fault {
+    NONE,
     PARTITION,
     /// Carrel is killed, and the sessions keep running.
     KILL,
+    /// All processes end, and the data that has not reached the disk is discarded.
     POWER_CUT,
     SKEWED_CLOCK,
     FULL_DISK,
@@ -22,10 +22,11 @@ enum Fault {
             List.of(Duration.ofMinutes(-10), Duration.ofMinutes(10), Duration.ofHours(-2), Duration.ofHours(2));
 
     /// @return one gateway for each part of the cluster that users can work with during the fault
-    List<Gateway> inject(Cluster cluster, Gateway victim, Model model, Random random) throws Exception {
+    List<Gateway> inject(Cluster cluster, Gateway victim, Random random) throws Exception {
         Gateway survivor = cluster.allBut(victim).get(random.nextInt(2));
         Gateway either = random.nextBoolean() ? victim : survivor;
         return switch (this) {
+            case NONE -> List.of(either);
             case PARTITION -> {
                 cluster.isolate(victim);
                 yield List.of(victim, survivor);
@@ -38,7 +39,7 @@ enum Fault {
             case POWER_CUT, REPLACED_DISK, OLDER_BACKUP -> {
                 cluster.cutPower(victim);
                 cluster.awaitMissed(victim);
-                if (this != POWER_CUT) destroyDisk(cluster, victim, model);
+                if (destroysDisk()) cluster.replaceDisk(victim);
                 yield List.of(survivor);
             }
             case SKEWED_CLOCK -> {
@@ -56,6 +57,7 @@ enum Fault {
 
     void repair(Cluster cluster, Gateway victim) throws Exception {
         switch (this) {
+            case NONE -> {}
             case PARTITION -> cluster.reconnect();
             case KILL, POWER_CUT, REPLACED_DISK -> cluster.powerOn(victim);
             case SKEWED_CLOCK -> cluster.setClock(victim, Duration.ZERO);
@@ -68,10 +70,12 @@ enum Fault {
         cluster.awaitAllUp();
     }
 
-    private static void destroyDisk(Cluster cluster, Gateway victim, Model model) throws Exception {
-        Set<String> surviving = new HashSet<>();
-        for (Gateway other : cluster.allBut(victim)) surviving.addAll(cluster.filesOn(other));
-        Log.line("the disk of %s is destroyed; %d files had no copy yet", victim, model.keepOnly(surviving));
-        cluster.replaceDisk(victim);
+    boolean destroysDisk() {
+        return this == REPLACED_DISK || this == OLDER_BACKUP;
+    }
+
+    /// Whether the victim's sessions must keep running.
+    boolean sparesSessions() {
+        return this == NONE || this == PARTITION || this == KILL;
     }
 }

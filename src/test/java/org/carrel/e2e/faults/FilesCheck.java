@@ -6,9 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.carrel.e2e.faults.Gateway.Refused;
+import org.carrel.e2e.faults.Gateway.Response;
 
 /// Checks that users find all their own files in their sessions, and nobody else's.
 record FilesCheck(Cluster cluster, Model model) {
@@ -22,45 +23,66 @@ record FilesCheck(Cluster cluster, Model model) {
         List<String> running = new ArrayList<>();
         for (Gateway gateway : cluster.gateways)
             for (JsonNode session : gateway.list("sessions?all=true")) {
-                if (session.get("state").asText().equals("ended")) continue;
+                if (session.get("state").asText().equals("ended")
+                        || session.get("app").asText().startsWith(Settings.RESTRICTED_APP)) continue;
                 gateway.withAdminToken("DELETE", "sessions/" + session.get("id").asText(), Map.of());
-                running.add("a session does not stop: " + session);
+                running.add("the session " + session.get("id") + " does not stop\n" + session);
             }
         return running;
     }
 
     List<String> missingFiles(Gateway gateway, Account account) throws Exception {
-        if (account.validToken().isEmpty()) account.tokens.put(gateway.createToken(account), new Right(true));
-        Set<String> missing = new TreeSet<>(account.files);
+        Map<String, String> found;
         try {
-            AppSession session = AppSession.open(gateway, account.validToken().orElseThrow());
-            Set<String> found = session.files();
+            AppSession session = AppSession.open(gateway, account.validToken().orElseThrow(), model.notesApp);
+            found = session.files(".");
             session.stop();
-            requireOnlyOwnFiles(account, found);
-            missing.removeAll(found);
         } catch (Refused refused) {
-            return List.of(account + " cannot work at " + gateway + ": " + refused.getMessage());
+            return List.of(account + " cannot work\nat " + gateway + ": " + refused.getMessage());
         }
+        requireOnlyOwnFiles(account, found.keySet());
         List<String> violations = new ArrayList<>();
-        for (String file : missing) violations.add("LOST: " + file + " of " + account + "; copies: " + copiesOf(file));
+        for (var file : account.files.entrySet()) {
+            String path = found.get(file.getKey());
+            if (!file.getValue().equals(path)) account.replicatedFiles.remove(file.getKey());
+            if (path == null) violations.add("LOST: " + file.getKey() + " of " + account);
+            else file.setValue(path);
+        }
         return violations;
     }
 
-    List<String> filesWithoutCopy() throws Exception {
-        List<Set<String>> disks = new ArrayList<>();
-        for (Gateway node : cluster.gateways) disks.add(cluster.filesOn(node));
+    /// Users see their replicas as the earlier versions in My files.
+    List<String> filesWithoutReplica() throws Exception {
+        Gateway at = cluster.gateways.getFirst();
         List<String> violations = new ArrayList<>();
         for (Account account : model.activeAccounts())
-            for (String file : account.files)
-                if (disks.stream().filter(disk -> disk.contains(file)).count() < 2)
-                    violations.add(file + " of " + account + " is on only one disk");
+            for (var file : account.files.entrySet()) {
+                if (account.replicatedFiles.contains(file.getKey())) continue;
+                String content = Homes.route("/content", file.getValue());
+                Optional<String> version = Homes.versionParameter(at, account, file.getValue());
+                if (version.isPresent() && isIntact(at.get(account, content + version.get()), file.getKey()))
+                    account.replicatedFiles.add(file.getKey());
+                else if (isIntact(at.get(account, content), file.getKey()))
+                    violations.add(file.getKey() + " of " + account + " gets no replica");
+            }
         return violations;
     }
 
-    private List<String> copiesOf(String file) throws Exception {
-        List<String> copies = new ArrayList<>();
-        for (Gateway node : cluster.gateways)
-            for (String path : cluster.pathsOn(node)) if (path.endsWith("/" + file)) copies.add(path);
-        return copies;
+    List<String> homesWithoutReplica() throws Exception {
+        Gateway at = cluster.gateways.getFirst();
+        List<String> violations = new ArrayList<>();
+        for (Account account : model.accountsAt(at)) {
+            if (account.files.isEmpty()) continue;
+            JsonNode home = at.show("homes/" + account.name);
+            if (home.path("replicas")
+                    .valueStream()
+                    .allMatch(it -> it.get("node").equals(home.get("node"))))
+                violations.add("the home of " + account + " has no replica\n" + home);
+        }
+        return violations;
+    }
+
+    private static boolean isIntact(Response download, String file) {
+        return download.body().strip().equals(file);
     }
 }

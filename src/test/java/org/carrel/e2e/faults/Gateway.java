@@ -2,8 +2,12 @@ package org.carrel.e2e.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,22 +18,44 @@ import org.carrel.e2e.SimpleHttp;
 
 /// The REST API and the sign-in form of one node.
 /// @param adminToken a token of the administrator in the users file
-record Gateway(int number, RunningCarrel node, SimpleHttp http, String adminToken) {
-    private static final Map<String, String> ADMIN_PASSWORD = SimpleHttp.basic("admin", RunningCarrel.PASSWORD);
+record Gateway(int number, RunningCarrel node, HttpClient http, String adminToken) {
+    static final Map<String, String> ADMIN_PASSWORD = SimpleHttp.basic("admin", RunningCarrel.PASSWORD);
 
-    record Response(int status, String body) {
+    /// The timeout is long, because the model cannot know the effect of a request that got no response.
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    record Response(int status, byte[] bytes) {
+        String body() {
+            return new String(bytes, StandardCharsets.UTF_8);
+        }
+
         boolean isOk() {
             return status / 100 == 2;
         }
 
         JsonNode json() throws IOException {
-            return Json.readTree(body.getBytes(StandardCharsets.UTF_8));
+            return Json.readTree(bytes);
         }
 
         /// @throws Refused unless the request has succeeded
         Response require() throws Refused {
-            if (!isOk()) throw new Refused(status + " " + body);
+            if (!isOk()) throw new Refused(toString());
             return this;
+        }
+
+        /// Asserts that a revocation was accepted, which is required during any fault.
+        void requireRevoked() {
+            if (!isOk()) throw new AssertionError("a revocation was refused: " + this);
+        }
+
+        void requireChange(boolean grants) throws Refused {
+            if (grants) require();
+            else requireRevoked();
+        }
+
+        @Override
+        public String toString() {
+            return status + " " + body();
         }
     }
 
@@ -40,11 +66,40 @@ record Gateway(int number, RunningCarrel node, SimpleHttp http, String adminToke
         }
     }
 
-    /// @param path below `/api/v1/`
+    /// @param path an absolute path, or one that is relative to `/api/v1/`
     Response send(Map<String, String> credential, String method, String path, Map<String, ?> body) throws Exception {
-        HttpResponse<String> response =
-                http.send(method, "/api/v1/" + path, credential, body.isEmpty() ? "" : Json.text(body));
+        var response =
+                exchange(credential, method, path, "application/json", body.isEmpty() ? new byte[0] : Json.bytes(body));
         return new Response(response.statusCode(), response.body());
+    }
+
+    Response send(Account user, String method, String path, Map<String, ?> body) throws Exception {
+        return send(SimpleHttp.bearer(user.tokenAt(this).orElseThrow()), method, path, body);
+    }
+
+    Response upload(Map<String, String> credential, String path, String type, byte[] body) throws Exception {
+        var response = exchange(credential, "POST", path, type, body);
+        return new Response(response.statusCode(), response.body());
+    }
+
+    private HttpResponse<byte[]> exchange(
+            Map<String, String> headers, String method, String path, String type, byte[] body) throws Exception {
+        var request = HttpRequest.newBuilder(
+                        URI.create(node.portal() + "/api/v1/").resolve(path))
+                .timeout(TIMEOUT)
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
+        if (body.length > 0) request.header("Content-Type", type);
+        headers.forEach(request::header);
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    Response get(Account user, String path) throws Exception {
+        return send(user, "GET", path, Map.of());
+    }
+
+    /// A resource, as an administrator sees it.
+    JsonNode show(String path) throws Exception {
+        return get(adminToken, path).require().json();
     }
 
     Response get(String token, String path) throws Exception {
@@ -53,7 +108,7 @@ record Gateway(int number, RunningCarrel node, SimpleHttp http, String adminToke
 
     /// The items of a list, as an administrator sees them.
     List<JsonNode> list(String path) throws Exception {
-        return get(adminToken, path).require().json().get("items").valueStream().toList();
+        return show(path).get("items").valueStream().toList();
     }
 
     Response withAdminToken(String method, String path, Map<String, ?> body) throws Exception {
@@ -72,11 +127,9 @@ record Gateway(int number, RunningCarrel node, SimpleHttp http, String adminToke
 
     /// @return the value of the browser's `Cookie` header
     String signIn(Account account) throws Exception {
-        HttpResponse<String> response = http.send(
-                "POST",
-                "/sign-in",
-                Map.of("Origin", node.portal(), "Content-Type", "application/x-www-form-urlencoded"),
-                "user=" + account.name + "&password=" + account.password);
+        byte[] form = ("user=" + account.name + "&password=" + account.password).getBytes(StandardCharsets.UTF_8);
+        var response = exchange(
+                Map.of("Origin", node.portal()), "POST", "/sign-in", "application/x-www-form-urlencoded", form);
         if (response.statusCode() != 303) throw new Refused("the sign-in form responded " + response.statusCode());
         return response.headers().allValues("Set-Cookie").stream()
                 .map(cookie -> cookie.split(";", 2)[0])

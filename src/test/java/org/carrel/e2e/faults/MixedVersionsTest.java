@@ -3,7 +3,6 @@ package org.carrel.e2e.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// Part of the scenario `upgrade-from-release`: while three nodes are upgraded one by one, one version grants
 /// rights and the other version revokes them. The parameter `from` is a built checkout of the older version.
 @LongScenario("upgrade-from-release")
-@Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.PERL, Thing.RSYNC})
+@Needs({Thing.NAMESPACES, Thing.IPTABLES, Thing.PERL, Thing.RSYNC, Thing.LOOP_DEVICE})
 class MixedVersionsTest {
     private final Random random = new Random(1);
     private final Model model = new Model();
-    private final Actions actions = new Actions(model, random, List.of());
+    private final Picker pick = new Picker(model, random);
+    private final Users users = new Users(model, pick);
+    private final Apps apps = new Apps(model, pick);
+    private final Homes homes = new Homes(model, pick);
     private final Set<String> courses = new TreeSet<>();
     private Cluster cluster;
     private Checks checks;
@@ -38,7 +40,9 @@ class MixedVersionsTest {
         try (Cluster opened = new Cluster(directory)) {
             cluster = opened;
             checks = new Checks(cluster, model, random);
-            cluster.start(List.of(System.getProperty("carrel.from") + "/carrel"));
+            cluster.start(
+                    List.of(System.getProperty("carrel.from") + "/carrel"),
+                    Settings.app(model.notesApp, "files: true"));
             Gateway first = cluster.gateways.getFirst();
             Gateway last = cluster.gateways.getLast();
             grantAndRevoke(first, last);
@@ -46,12 +50,13 @@ class MixedVersionsTest {
                 Log.line("---- upgrading %s", upgraded);
                 upgraded.node().upgrade();
                 cluster.awaitAllUp();
-                checks.everything();
+                checkEverything();
                 grantAndRevoke(upgraded == last ? first : upgraded, last);
                 if (upgraded != last) grantAndRevoke(last, upgraded);
             }
             for (App app : model.appsAt(first)) opensOnEveryNode(app, app.owner());
             checks.replicas();
+            assertThat(checks.violations()).isEmpty();
         }
     }
 
@@ -62,51 +67,54 @@ class MixedVersionsTest {
         Account user = addUser(granting);
         App app = publish(granting, owner);
         App deleted = publish(granting, owner);
-        step(() -> actions.deleteApp(revoking, deleted));
+        step(() -> apps.deleteApp(revoking, deleted));
 
-        step(() -> actions.changeAudience(granting, app, user));
+        step(() -> apps.changeAudience(granting, app, user));
         opensOnEveryNode(app, user);
-        step(() -> actions.changeAudience(revoking, app, user));
-        step(() -> actions.changeGroups(granting, user));
-        step(() -> actions.changeGroups(revoking, user));
-        step(() -> actions.signOut(revoking, user));
-        step(() -> actions.signIn(granting, user));
-        step(() -> actions.setPassword(revoking, user));
-        step(() -> actions.createToken(granting, user));
-        step(() -> actions.revokeToken(revoking, user));
-        step(() -> actions.setEnabled(revoking, user, false));
-        step(() -> actions.setEnabled(granting, user, true));
-        step(() -> actions.signIn(granting, user));
-        step(() -> actions.removeUser(revoking, user));
+        step(() -> apps.changeAudience(revoking, app, user));
+        step(() -> users.changeGroup(granting, user, Account.ADMIN));
+        step(() -> users.changeGroup(revoking, user, Account.ADMIN));
+        step(() -> users.signOut(revoking, user));
+        step(() -> users.signIn(granting, user));
+        step(() -> users.setPassword(revoking, user));
+        step(() -> users.createToken(granting, user));
+        step(() -> users.revokeToken(revoking, user));
+        step(() -> users.setEnabled(revoking, user, false));
+        step(() -> users.setEnabled(granting, user, true));
+        step(() -> users.signIn(granting, user));
+        step(() -> users.removeUser(revoking, user));
 
         planCourse(granting);
         cancelCourse(revoking, planCourse(granting));
 
         for (Gateway gateway : List.of(granting, revoking)) {
-            step(() -> actions.writeFile(gateway, owner));
-            checks.everything();
+            step(() -> homes.writeFile(gateway, owner));
+            checkEverything();
             moveHome(owner, gateway);
         }
-        checks.everything();
+        checkEverything();
     }
 
     private void step(Callable<String> action) throws Exception {
-        checks.await(() -> {
-            Log.line("%s", action.call());
-            return List.of();
-        });
+        checks.retry(action);
         checks.rights();
+        assertThat(checks.violations()).isEmpty();
+    }
+
+    private void checkEverything() throws Exception {
+        checks.rights();
+        checks.files();
     }
 
     /// Never reuses a name, because the older version knows users only by name.
     private Account addUser(Gateway at) throws Exception {
         String name = "user" + model.accounts.size();
-        step(() -> actions.addUser(at, name));
+        step(() -> users.addUser(at, name));
         return model.accounts.getLast();
     }
 
     private App publish(Gateway at, Account owner) throws Exception {
-        step(() -> actions.publish(at, owner));
+        step(() -> apps.publish(at, owner));
         return model.apps.getLast();
     }
 
@@ -115,7 +123,7 @@ class MixedVersionsTest {
             checks.await(() -> {
                 AppSession session = AppSession.open(
                         node, user.validToken().orElseThrow(), Map.of("app", app.id(), "node", node.toString()));
-                assertThat(session.request("GET", "/")).contains(app.guid());
+                assertThat(session.startPage()).contains(app.guid());
                 session.stop();
                 return List.of();
             });
@@ -134,21 +142,8 @@ class MixedVersionsTest {
     }
 
     private String planCourse(Gateway at) throws Exception {
-        String startTime = LocalDate.now().plusDays(9) + "T09:00";
-        Map<String, ?> plan = Map.of(
-                "title",
-                "Course",
-                "apps",
-                List.of("stub"),
-                "people",
-                1,
-                "begins",
-                startTime,
-                "zone",
-                "UTC",
-                "minutes",
-                60);
-        String id = at.withAdminToken("POST", "courses", plan)
+
+        String id = at.withAdminToken("POST", "courses", Courses.plan("Course"))
                 .require()
                 .json()
                 .get("id")

@@ -12,6 +12,14 @@ final class Model {
     final List<Account> accounts = new ArrayList<>();
     final List<App> apps = new ArrayList<>();
 
+    int round;
+    /// The fault that is in effect.
+    Fault fault = Fault.NONE;
+    /// The current name of the app that keeps files.
+    String notesApp = "notes";
+
+    private int lastNumber;
+
     /// @param id the app's ID in the catalog
     record App(String guid, String id, Account owner, Right exists, Map<Account, Right> viewers) {
         App(String guid, String id, Account owner, Gateway publishedAt) {
@@ -21,6 +29,10 @@ final class Model {
         Right viewer(Account account) {
             return viewers.computeIfAbsent(account, _ -> new Right(false));
         }
+    }
+
+    int nextNumber() {
+        return ++lastNumber;
     }
 
     List<Account> accountsAt(Gateway gateway) {
@@ -39,12 +51,10 @@ final class Model {
         return apps.stream().filter(app -> app.exists().isGrantedAt(gateway)).toList();
     }
 
-    /// Call this when a disk is destroyed.
-    /// @return the number of files that had not been copied to another disk, and may therefore be lost
-    int keepOnly(Set<String> survivingFiles) {
-        int before = fileCount();
-        for (Account account : activeOrDisabled()) account.files.retainAll(survivingFiles);
-        return before - fileCount();
+    /// A destroyed disk may take with it the files that had no replica yet, and those of removed users.
+    void forgetUnreplicatedFiles() {
+        for (Account account : accounts)
+            account.files.keySet().retainAll(account.exists.isGranted() ? account.replicatedFiles : Set.of());
     }
 
     int fileCount() {
@@ -58,7 +68,9 @@ final class Model {
     /// Ends the round. From now on, all gateways see the same state.
     void settle() {
         for (Account account : accounts) {
-            List.of(account.exists, account.enabled, account.admin).forEach(Right::settle);
+            List.of(account.exists, account.enabled).forEach(Right::settle);
+            for (String group : Account.GROUPS) account.member(group).settle();
+            account.isRelocated = false;
             account.tokens.values().forEach(Right::settle);
             account.browsers.values().forEach(Right::settle);
             account.hasNewPassword = false;

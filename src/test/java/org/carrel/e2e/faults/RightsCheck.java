@@ -29,7 +29,7 @@ record RightsCheck(Cluster cluster, Model model) {
                     rows.add(list.getValue().stream().map(item::path).toList().toString());
                 views.put(gateway, rows);
             }
-            if (Set.copyOf(views.values()).size() > 1) violations.add("different " + list.getKey() + ": " + views);
+            if (Set.copyOf(views.values()).size() > 1) violations.add("different " + list.getKey() + "\n" + views);
         }
         return violations;
     }
@@ -43,7 +43,8 @@ record RightsCheck(Cluster cluster, Model model) {
             Optional<JsonNode> user = listed(gateway, account.name);
             if (user.isEmpty()) continue;
             if (account.enabled.isContested()) account.enabled.settle(isEnabled(user.get()));
-            if (account.admin.isContested()) account.admin.settle(isAdmin(user.get()));
+            for (String group : Account.GROUPS)
+                if (account.member(group).isContested()) account.member(group).settle(isIn(user.get(), group));
             for (App app : model.apps)
                 if (app.exists().isGranted() && app.viewer(account).isContested())
                     app.viewer(account).settle(viewers(gateway, app).contains(account.name));
@@ -61,39 +62,35 @@ record RightsCheck(Cluster cluster, Model model) {
         return violations;
     }
 
-    private record Comparison(Gateway gateway, List<String> violations) {
-        void expect(boolean expected, boolean actual, String right) {
-            if (expected != actual) violations.add((actual ? "STALE" : "MISSING") + " at " + gateway + ": " + right);
-        }
-    }
-
     private void checkListing(Comparison at, String name) throws Exception {
-        Optional<JsonNode> user = listed(at.gateway, name);
+        Optional<JsonNode> user = listed(at.gateway(), name);
         Optional<Account> holder = model.accounts.stream()
                 .filter(it -> it.name.equals(name) && it.exists.isGranted())
                 .findFirst();
         at.expect(holder.isPresent(), user.isPresent(), "the user " + name);
         if (holder.isEmpty() || user.isEmpty()) return;
         at.expect(holder.get().enabled.isGranted(), isEnabled(user.get()), holder.get() + " is enabled");
-        at.expect(holder.get().admin.isGranted(), isAdmin(user.get()), holder.get() + " is an administrator");
+        for (String group : Account.GROUPS)
+            at.expect(
+                    holder.get().member(group).isGranted(), isIn(user.get(), group), holder.get() + " is in " + group);
     }
 
     private void checkCredentials(Comparison at, Account account) throws Exception {
         for (var token : account.tokens.entrySet())
             at.expect(
                     account.isActive() && token.getValue().isGranted(),
-                    at.gateway.get(token.getKey(), "me").isOk(),
-                    "the token " + Actions.idOf(token.getKey()) + " of " + account);
+                    at.gateway().get(token.getKey(), "me").isOk(),
+                    "the token " + Users.idOf(token.getKey()) + " of " + account);
         for (var browser : account.browsers.entrySet())
             at.expect(
                     account.isActive() && browser.getValue().isGranted(),
-                    at.gateway
+                    at.gateway()
                             .send(Map.of("Cookie", browser.getKey()), "GET", "me", Map.of())
                             .isOk(),
                     "a browser of " + account);
         if (account.isActive() && account.hasNewPassword)
             try {
-                at.gateway.signIn(account);
+                at.gateway().signIn(account);
             } catch (Refused refused) {
                 at.expect(true, false, "the new password of " + account);
             }
@@ -102,11 +99,11 @@ record RightsCheck(Cluster cluster, Model model) {
     /// Administrators are left out, because they see other users' apps.
     private void checkApps(Comparison at, Account account) throws Exception {
         Optional<String> token = account.validToken();
-        if (token.isEmpty() || account.admin.isGranted()) return;
+        if (token.isEmpty() || account.member(Account.ADMIN).isGranted()) return;
         List<String> offered =
-                at.gateway.get(token.get(), "apps").require().json().findValuesAsText("id");
+                at.gateway().get(token.get(), "apps").require().json().findValuesAsText("id");
         List<String> owned =
-                at.gateway.get(token.get(), "published").require().json().findValuesAsText("guid");
+                at.gateway().get(token.get(), "published").require().json().findValuesAsText("guid");
         for (App app : model.apps) {
             boolean owns = app.exists().isGranted() && app.owner() == account;
             boolean views = app.exists().isGranted() && app.viewer(account).isGranted();
@@ -115,7 +112,7 @@ record RightsCheck(Cluster cluster, Model model) {
         }
     }
 
-    private static Optional<JsonNode> listed(Gateway gateway, String name) throws Exception {
+    static Optional<JsonNode> listed(Gateway gateway, String name) throws Exception {
         return gateway.list("users").stream()
                 .filter(user -> user.get("user").asText().equals(name))
                 .findFirst();
@@ -128,11 +125,11 @@ record RightsCheck(Cluster cluster, Model model) {
         return info.at("/permissions/users").valueStream().map(JsonNode::asText).toList();
     }
 
-    private static boolean isEnabled(JsonNode user) {
+    static boolean isEnabled(JsonNode user) {
         return !user.get("state").asText().equals("disabled");
     }
 
-    private static boolean isAdmin(JsonNode user) {
-        return user.get("groups").valueStream().anyMatch(group -> group.asText().equals("admin"));
+    private static boolean isIn(JsonNode user, String name) {
+        return user.get("groups").valueStream().anyMatch(group -> group.asText().equals(name));
     }
 }

@@ -265,6 +265,14 @@ public final class PortalPagesFixture implements AutoCloseable {
         return agent.current().session(session.id()).orElseThrow();
     }
 
+    public Routes pageRoutes() {
+        return pages.routes();
+    }
+
+    public Routes toolbarRoutes() {
+        return pages.routes(new Destination.SessionResource(readySession("ada").id(), "", true, "/"));
+    }
+
     /// Starts a replica of the service and marks it as ready.
     Session readyReplica() {
         SessionKey key = ServiceKeys.of(SITE, new NodeName("n1"));

@@ -1,0 +1,170 @@
+package org.carrel.e2e.faults;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.carrel.e2e.faults.Checks.Check;
+import org.carrel.e2e.faults.Gateway.Refused;
+import org.carrel.e2e.faults.Picker.NotApplicable;
+
+/// Plays the rounds of `random-faults`. Each round has a fault, random actions, the repair, and the checks.
+final class Scenario {
+    private static final int ACTIONS_PER_GATEWAY = 40;
+    private static final List<Action> LOTTERY = Stream.of(Action.values())
+            .flatMap(it -> Collections.nCopies(it.weight, it).stream())
+            .toList();
+
+    final Model model = new Model();
+    final Picker pick;
+    final Checks checks;
+    final Users users;
+    final Departures departures;
+    final Homes homes;
+    final SlowUploads uploads;
+    final Folders folders;
+    final Apps apps;
+    final Content content;
+    final Courses courses;
+    final Assignments assignments;
+    final Settings settings;
+    final LongSessions longSessions;
+    /// How often each action was acknowledged.
+    final Map<Action, Integer> acknowledged = new EnumMap<>(Action.class);
+
+    private final Cluster cluster;
+
+    Scenario(Cluster cluster, Random random) {
+        this.cluster = cluster;
+        pick = new Picker(model, random);
+        checks = new Checks(cluster, model, random);
+        users = new Users(model, pick);
+        departures = new Departures(cluster, model, pick);
+        homes = new Homes(model, pick);
+        uploads = new SlowUploads(homes);
+        folders = new Folders(cluster, model);
+        apps = new Apps(model, pick);
+        content = new Content(cluster, model, pick);
+        courses = new Courses(cluster, model, pick);
+        assignments = new Assignments(model, pick, courses, homes);
+        settings = new Settings(cluster, model);
+        longSessions = new LongSessions(pick, settings);
+        for (Action action : Action.values()) acknowledged.put(action, 0);
+    }
+
+    /// Gives the first fault something to damage.
+    void populate() throws Exception {
+        Gateway at = anyGateway();
+        checks.retry(() -> content.create(at));
+        checks.retry(() -> content.publishScript(at));
+        repeat(at, 4, Action.ADD_USER, Action.WRITE_FILE);
+        repeat(at, 1, Action.UPLOAD_FOLDER, Action.WRITE_PIN, Action.SET_SCHEDULE, Action.PUBLISH, Action.PLAN_COURSE);
+        repeat(at, 2, Action.ENROLL, Action.START_LONG_SESSION, Action.CHANGE_AUDIENCE);
+        repeat(at, 1, Action.HAND_OUT, Action.COLLECT);
+        check();
+        repeat(at, 1, Action.WRITE_IN_FOLDER);
+    }
+
+    private void repeat(Gateway at, int count, Action... actions) throws Exception {
+        for (Action action : actions) for (int i = 0; i < count; i++) checks.retry(() -> action.step.perform(this, at));
+    }
+
+    void round(Fault fault) throws Exception {
+        Gateway victim = anyGateway();
+        Log.line("---- round %d: %s at %s", ++model.round, fault, victim);
+        leaveWorkInFlight(victim);
+        List<Gateway> gateways = fault.inject(cluster, victim, pick.random());
+        Log.line("the fault has struck");
+        model.fault = fault;
+        if (!fault.sparesSessions()) folders.forgetSessionOn(victim);
+        if (fault.destroysDisk()) forgetUnreplicatedData();
+        for (int done = 0; done < ACTIONS_PER_GATEWAY * gateways.size(); )
+            if (perform(pick.any(LOTTERY), pick.any(gateways))) done++;
+        uploads.finishAll().forEach(checks::report);
+        // Only a partition excuses a revocation that waits for the repair.
+        if (fault != Fault.PARTITION) checks.await(() -> longSessions.staleRights(gateways));
+        fault.repair(cluster, victim);
+        model.fault = Fault.NONE;
+        Log.line("the fault is repaired");
+        check();
+    }
+
+    /// Ensures that the fault strikes while some data is not yet replicated, or has only just reached the victim.
+    private void leaveWorkInFlight(Gateway victim) throws Exception {
+        Gateway at = pick.any(cluster.allBut(victim));
+        perform(Action.WRITE_FILE, at);
+        perform(Action.MOVE_HOME, (_, _) -> homes.moveHome(at, victim), at);
+        for (Action action :
+                List.of(Action.HAND_OUT, Action.WRITE_IN_FOLDER, Action.UPLOAD_FILE, Action.ANSWER, Action.ANSWER))
+            perform(action, at);
+    }
+
+    /// Users cannot read the replicas of group folders and archives, so these get one whole round to be replicated.
+    private void forgetUnreplicatedData() {
+        model.forgetUnreplicatedFiles();
+        folders.forgetFilesSince(model.round - 1);
+        for (Assignment assignment : assignments.current()) assignment.forgetArchivesSince(model.round - 1);
+    }
+
+    /// Enables all users first, because the files of a disabled user cannot be checked.
+    void finish() throws Exception {
+        Gateway at = anyGateway();
+        for (Account user : model.accountsAt(at))
+            if (!user.isActive()) checks.retry(() -> users.setEnabled(at, user, true));
+        check();
+    }
+
+    private void check() throws Exception {
+        checks.rights();
+        checks.await(
+                courses::wrongMembers,
+                settings::wrongApps,
+                content::wrongReaders,
+                content::wrongRuns,
+                folders::stoppedSessions,
+                () -> longSessions.staleRights(cluster.gateways));
+        courses.settle();
+
+        cluster.gateways.forEach(folders::forgetSessionOn);
+        List<Value> values = new ArrayList<>(content.values());
+        values.add(folders.content);
+        List<Check> data = new ArrayList<>(List.of(folders::missingFiles, departures::erasedWork));
+        for (Assignment assignment : assignments.current()) {
+            Gateway at = anyGateway();
+            data.add(() -> assignment.violations(at, model));
+            values.add(assignment.deadline);
+        }
+        for (Value value : values) data.add(() -> value.violations(cluster));
+        checks.files(data.toArray(Check[]::new));
+        checks.replicas();
+        values.forEach(Value::settle);
+        departures.settle();
+    }
+
+    private boolean perform(Action action, Gateway at) throws Exception {
+        return perform(action, action.step, at);
+    }
+
+    /// @return false if the action was not applicable
+    private boolean perform(Action action, Action.Step step, Gateway at) throws Exception {
+        try {
+            Log.line("%s: %s: %s", at, action, step.perform(this, at));
+            acknowledged.merge(action, 1, Integer::sum);
+        } catch (Refused | IOException refused) {
+            Log.line("%s: %s was refused: %s", at, action, refused.getMessage());
+        } catch (AssertionError violation) {
+            checks.report(action + ": " + violation.getMessage());
+        } catch (NotApplicable _) {
+            return false;
+        }
+        return true;
+    }
+
+    Gateway anyGateway() throws NotApplicable {
+        return pick.any(cluster.gateways);
+    }
+}
