@@ -49,6 +49,9 @@ scenario_booted_nfs() {
 
 # ---- Machines and networks fail
 
+# Let a backup fail, break a file on three nodes, and count the emails to the administrator.
+scenario_alert_mail() { junit AlertMailTest; }
+
 # Drop a browser's packets for a minute.
 scenario_network_outage() { junit NetworkBlipTest "blip=$(size 60 20)"; }
 

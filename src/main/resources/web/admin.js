@@ -1,4 +1,5 @@
 // Everything on this cluster, for administrators.
+import { alertRow, loadAlertTranslations } from "./alerts.js";
 import { facts, list, me as askMe, stillIn } from "./api.js";
 import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, showLog, stop, toast } from "./frame.js";
@@ -120,6 +121,7 @@ async function loadRest() {
 /** What lasts stays shown: bad settings, lines of the users file that don't count, workloads nobody owns. */
 async function loadTroubles() {
   const found = await list("/troubles").catch(() => undefined);
+  if (found?.length) await loadAlertTranslations();
   checked = !!found;
   troubles = found ?? troubles;
   showTroubles();
@@ -139,9 +141,7 @@ function showTroubles() {
       const affected = live.filter((session) => session.node === machine.name && !isWarm(session)).length;
       return h("li", { key: `silent ${machine.name}` }, h("strong", {}, silenceOf(machine)), ` ${n("admin.affected", affected)}`, h("p.hint", {}, t("admin.silent-next")));
     }),
-    ...troubles.map(({ node, about, what, next }) =>
-      h("li", { key: `${about} ${what}` }, h("strong", {}, t(`admin.trouble.${about}`)), h("span.soft", {}, ["starts", "overload"].includes(about) ? " " : ` ${node} `), h("span", { lang: "en" }, what), h("p.hint", { lang: "en" }, next)),
-    ),
+    ...troubles.map(alertRow),
   );
 }
 

@@ -44,10 +44,15 @@ export function choose(page) {
  */
 async function apply(request) {
   let done = await request();
-  for (let before = Infinity; done?.unsent && done.unsent < before; ) {
+  // Five requests outlast the minute after which a mail server's rate limit ends.
+  for (let before = Infinity, stalled = 0; done?.unsent; ) {
+    stalled = done.unsent < before ? 0 : stalled + 1;
+    if (stalled === 5) break;
     before = done.unsent;
     toast(t("roster.sending", { count: before }));
-    done = (await request()) ?? done;
+    const next = await request();
+    if (!next) break;
+    done = next;
   }
   return done;
 }

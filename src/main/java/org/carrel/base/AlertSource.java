@@ -10,4 +10,22 @@ public interface AlertSource {
 
     /// Returns the alerts that are currently active.
     List<Alert> activeAlerts();
+
+    /// Decides how often, and on which nodes, this source is polled for notifications and metrics.
+    default Cost cost() {
+        return Cost.LOW;
+    }
+
+    /// Returns false until this source has looked for problems. Its empty list then means "unknown", not "resolved".
+    default boolean hasChecked() {
+        return true;
+    }
+
+    enum Cost {
+        LOW,
+        /// The source is polled once a minute.
+        READS_FILES,
+        /// The source is polled once a minute, and only on gateways.
+        CALLS_NODES
+    }
 }

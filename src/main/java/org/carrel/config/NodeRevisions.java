@@ -158,6 +158,11 @@ public final class NodeRevisions implements AlertSource {
     }
 
     @Override
+    public Cost cost() {
+        return Cost.READS_FILES;
+    }
+
+    @Override
     public List<Alert> activeAlerts() {
         List<Alert> alerts = new ArrayList<>(alerts(state, digests));
         List<String> keys = restartKeys();

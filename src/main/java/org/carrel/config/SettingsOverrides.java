@@ -93,6 +93,7 @@ final class SettingsOverrides {
             "state-directory",
             "run-directory",
             "mail.server",
+            "mail.per-minute",
             "mail.require-tls",
             "mail.from",
             "mail.user",

@@ -6,6 +6,9 @@ import java.util.Optional;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
 import org.carrel.base.audit.AuditLog;
+import org.carrel.base.mail.MailQueue;
+import org.carrel.base.mail.MailSettings;
+import org.carrel.base.mail.Mailer;
 import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.store.Conflicts;
 import org.carrel.cluster.store.ReplicatedStore;
@@ -35,6 +38,8 @@ public final class NodeContext {
     public final NodeRevisions revisions;
     /// The node's identity in its cluster, which is empty without a cluster key.
     public final Optional<NodeIdentity> identity;
+    /// The queue for all outgoing email, which is empty without a mail server.
+    public final Optional<MailQueue> mail;
 
     NodeContext(
             Settings settings,
@@ -61,5 +66,10 @@ public final class NodeContext {
         extensions.provide(AlertSource.class, revisions);
         apps.launcherCapability(AlertSource.class).ifPresent(alerts -> extensions.provide(AlertSource.class, alerts));
         identity = clusterKey.isPresent() ? Optional.of(ClusterServices.identity(settings)) : Optional.empty();
+        Optional<MailSettings> server = settings.operations().mail();
+        mail = server.isPresent()
+                ? Optional.of(closer.add(
+                        new MailQueue(Mailer.create(server.get()), server.get().perMinute(), time)))
+                : Optional.empty();
     }
 }

@@ -140,6 +140,8 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
                 failedStarts,
                 overloaded,
                 new ClockSkewAlerts(cluster.views, cluster.nodes, cluster.localNode::clock)));
-        return new NodeAlerts(node.apps.configured, node.users.file, sources);
+        NodeAlerts alerts = new NodeAlerts(node.apps.configured, node.users.file, sources);
+        node.extensions.provide(NodeAlerts.class, alerts);
+        return alerts;
     }
 }

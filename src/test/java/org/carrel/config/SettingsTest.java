@@ -469,7 +469,8 @@ class SettingsTest {
                                                 Optional.of("carrel"),
                                                 Optional.of(directory.resolve("keys")),
                                                 Optional.empty(),
-                                                Optional.empty()))),
+                                                Optional.empty(),
+                                                30))),
                                 new Settings.Catalog(
                                         List.of(
                                                 new App(
@@ -655,6 +656,7 @@ class SettingsTest {
                                 new NotifySettings(
                                         Optional.of(java.net.URI.create("https://chat.lab.example/hooks/abc")),
                                         WebhookFormat.JSON,
+                                        true,
                                         List.of(new MailAddress("ada@lab.example"))))
                         .with(
                                 BackupSettings.SECTION,

@@ -9,7 +9,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -21,6 +23,8 @@ public final class SmtpServer implements AutoCloseable {
     private final Optional<SSLContext> tls;
     private final List<String> commands = new CopyOnWriteArrayList<>();
     private final List<String> mails = new CopyOnWriteArrayList<>();
+
+    private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
     public SmtpServer(Optional<SSLContext> tls) throws IOException {
         this.tls = tls;
@@ -41,6 +45,11 @@ public final class SmtpServer implements AutoCloseable {
         return List.copyOf(mails);
     }
 
+    /// Responds to the next occurrence of a command with the given line.
+    public void refuseOnce(String command, String response) {
+        refusals.put(command, response);
+    }
+
     private void accept() {
         while (true)
             try (Socket client = listener.accept()) {
@@ -57,7 +66,13 @@ public final class SmtpServer implements AutoCloseable {
         if (within.isEmpty()) out.print("220 ready\r\n");
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             commands.add(within + line);
-            switch (line.split("[ :]")[0]) {
+            String command = line.split("[ :]")[0];
+            String refusal = refusals.remove(command);
+            if (refusal != null) {
+                out.print(refusal + "\r\n");
+                continue;
+            }
+            switch (command) {
                 case "EHLO" -> {
                     out.print("250-localhost\r\n");
                     if (canEncrypt) out.print("250-STARTTLS\r\n");

@@ -1220,6 +1220,10 @@ class PagesInBrowserTest {
         assertThat(page.locator(".troubles li").first())
                 .containsText("Users n1 /etc/carrel/users:7: the password must be hashed");
         assertThat(page.locator(".troubles li").last().locator(".hint")).containsText("kill 4711");
+        portal.language = "fr";
+        open("/admin");
+        assertThat(page.locator(".troubles [lang=en]").first()).containsText("the password must be hashed");
+        assertThat(page.locator(".troubles .hint").last()).containsText("son journal est <b>log</b>");
         portal.samples.alerts = List.of();
         open("/admin");
         assertThat(page.locator(".attention")).isHidden();

@@ -519,12 +519,18 @@ final class PortalSampleData {
                     "n1",
                     "users",
                     "/etc/carrel/users:7: the password must be hashed",
-                    "mend the line, which doesn't count as it is; the file is read again at once"),
+                    "mend the line, which doesn't count as it is; the file is read again at once",
+                    "users.unknown-to-the-page",
+                    Map.of(),
+                    "error"),
             new TroubleInfo(
                     "n1",
                     "orphan",
                     "a workload of session orphanorphanorph runs and no record says whose it is, pid 4711",
-                    "look at it (ps -fp 4711), then end it by hand (kill 4711)"));
+                    "look at it (ps -fp 4711), then end it by hand (kill 4711)",
+                    "orphan.process",
+                    Map.of("session", "orphanorphanorph", "pid", "4711", "log", "<b>log</b>"),
+                    "warning"));
 
     String log() {
         return """

@@ -18,6 +18,7 @@ import org.carrel.domain.user.MailAddress;
 /// @param passwordFile a file with the password of `user` on one line
 /// @param caFile a PEM file with the CA of the server's certificate, or empty to use the system trust store
 /// @param oauth the OAuth client, if any; `passwordFile` then holds the client secret
+/// @param perMinute the maximum number of emails that a node sends in a minute
 public record MailSettings(
         URI server,
         boolean requireTls,
@@ -25,7 +26,11 @@ public record MailSettings(
         Optional<String> user,
         Optional<Path> passwordFile,
         Optional<Path> caFile,
-        Optional<OAuth> oauth) {
+        Optional<OAuth> oauth,
+        int perMinute) {
+    /// The limit of Microsoft 365.
+    private static final int DEFAULT_PER_MINUTE = 30;
+
     private static final Pattern SERVER =
             Pattern.compile("smtps?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:.]+\\])(:\\d{1,5})?/?");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1\\]");
@@ -70,6 +75,7 @@ public record MailSettings(
         boolean isLoopback =
                 server.filter(it -> LOOPBACK.matcher(it.getHost()).matches()).isPresent();
         boolean requireTls = section.has("require-tls") ? section.flag("require-tls") : !isLoopback;
+        int perMinute = section.number("per-minute", 10, 60_000, DEFAULT_PER_MINUTE);
         section.rejectUnknownKeys();
         if (!section.has("server")) section.error("server", "is missing");
         if (!section.has("from")) section.error("from", "is missing");
@@ -81,7 +87,8 @@ public record MailSettings(
                 && !isLoopback
                 && server.get().getScheme().equals("smtp"))
             section.error("require-tls", "must be true when a password is sent to the mail server");
-        return Optional.of(new MailSettings(server.get(), requireTls, from.get(), user, password, authorities, oauth));
+        return Optional.of(
+                new MailSettings(server.get(), requireTls, from.get(), user, password, authorities, oauth, perMinute));
     }
 
     private static Optional<Path> file(SectionReader section, String key, Path base) {

@@ -1,42 +1,90 @@
 package org.carrel.feature.alerts;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.carrel.base.AlertSource;
+import org.carrel.base.Cadence;
+import org.carrel.base.Threads;
 import org.carrel.base.mail.Mail;
-import org.carrel.base.mail.Mailer;
-import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
-import org.carrel.domain.user.MailAddress;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
+import org.carrel.server.RunningNode;
+import org.carrel.server.health.NodeAlerts;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Notifies administrators by webhook or email when a node stops responding.
+/// Notifies administrators of alerts and of nodes that stop responding, and counts the alerts in a metric.
 public final class AlertsFeature implements Feature {
+    private static final Logger log = LoggerFactory.getLogger(AlertsFeature.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(15);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(1);
+
     @Override
     public List<SettingsSection<?>> settings() {
         return List.of(NotifySettings.SECTION);
     }
 
     @Override
-    public Startup open(NodeContext node) {
+    public Startup open(NodeContext node) throws IOException {
+        NotifySettings settings = node.settings.of(NotifySettings.SECTION);
+        List<Channel> channels = new ArrayList<>();
+        List<Recipient> recipients = new ArrayList<>();
+        settings.webhook().ifPresent(address -> {
+            channels.add(new Webhook(address, settings.format()));
+            if (settings.webhookAlerts())
+                recipients.add(new Recipient("notify.webhook", address.toString(), channels.getLast()));
+        });
+        // Use one channel per recipient, so that an invalid address does not block the others.
+        node.mail.ifPresent(queue -> settings.mail().forEach(to -> {
+            channels.add(notification -> queue.send(new Mail(to, notification.subject(), notification.text())));
+            recipients.add(new Recipient(to.value(), to.value(), channels.getLast()));
+        }));
+        recipients.forEach(it -> node.extensions.provide(AlertSource.class, it));
+
+        NodeName me = node.settings.node().name();
+        var notifier = new AlertNotifier(me, node.settings.portal(), node.store, recipients, node.time.instant());
         return running -> {
-            List<Notifier.Channel> channels = channels(node.settings);
+            var poller = new AlertPoller(
+                    () -> node.extensions.require(NodeAlerts.class).allSources(),
+                    running.cluster()::isGateway,
+                    node.time);
+            running.sessions().metrics.gauges("carrel.alerts", "Current number of alerts", () -> count(poller));
             if (!channels.isEmpty() && node.clusterKey.isPresent())
-                node.closer.add(
-                        new Notifier(node.settings.node().name(), running.cluster().views, channels, node.time));
+                node.closer.add(new OutageNotifier(me, running.cluster().views, channels, node.time));
+            if (recipients.isEmpty()) notifier.withdraw(node.time.instant());
+            else {
+                Thread thread = Threads.start("alerts", () -> watch(poller, notifier, running, node.time));
+                node.closer.add(thread::interrupt);
+            }
         };
     }
 
-    private static List<Notifier.Channel> channels(Settings settings) throws IOException {
-        NotifySettings notify = settings.of(NotifySettings.SECTION);
-        List<Notifier.Channel> channels = new ArrayList<>();
-        notify.webhook().ifPresent(address -> channels.add(new Webhook(address, notify.format())));
-        if (settings.operations().mail().isEmpty()) return channels;
-        Mailer mailer = Mailer.create(settings.operations().mail().get());
-        // Use one channel per recipient, so that an invalid address does not block the others.
-        for (MailAddress to : notify.mail())
-            channels.add(notification -> mailer.send(new Mail(to, notification.subject(), notification.text())));
-        return channels;
+    private static void watch(AlertPoller poller, AlertNotifier notifier, RunningNode running, InstantSource time)
+            throws InterruptedException {
+        running.awaitSharedState().run();
+        Cadence cadence = new Cadence();
+        while (true) {
+            try {
+                notifier.update(
+                        poller.poll(POLL_TIMEOUT), running.cluster().views.current(), time.instant());
+            } catch (IOException | RuntimeException failed) {
+                log.warn("could not process the alerts", failed);
+            }
+            cadence.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private static Map<Map<String, String>, Long> count(AlertPoller poller) {
+        return poller.poll(SCRAPE_TIMEOUT).alerts().stream()
+                .collect(Collectors.groupingBy(
+                        it -> Map.of("kind", it.key(), "severity", it.severity().word()), Collectors.counting()));
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import org.carrel.base.http.client.OutboundHttp;
 import org.carrel.base.json.Json;
 
 /// Posts notifications as JSON to the URL in the settings. Redirects are not followed.
-public record Webhook(URI address, WebhookFormat format) implements Notifier.Channel {
+record Webhook(URI address, WebhookFormat format) implements Channel {
     @Override
     public void send(Notification notification) throws IOException {
         HttpRequest request = HttpRequest.newBuilder(address)
@@ -23,18 +24,23 @@ public record Webhook(URI address, WebhookFormat format) implements Notifier.Cha
     }
 
     Object body(Notification notification) {
-        return switch (format) {
-            case JSON -> notification;
-            case TEXT -> Map.of("text", notification.text());
-            // Keep the plain fields too, because custom workflows on the same hosts as Teams read them.
-            case TEAMS ->
-                Map.of(
-                        "text", notification.text(),
-                        "event", notification.event(),
-                        "node", notification.node(),
-                        "type", "message",
-                        "attachments", List.of(adaptiveCard(notification.text())));
-        };
+        String text = withoutMarkup(notification.text());
+        if (format == WebhookFormat.TEXT) return Map.of("text", text);
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("text", text);
+        body.put("event", notification.event());
+        body.put("node", notification.node());
+        // Teams gets the plain fields too, because custom workflows on the same hosts read them.
+        body.putAll(
+                format == WebhookFormat.TEAMS
+                        ? Map.of("type", "message", "attachments", List.of(adaptiveCard(text)))
+                        : notification.details());
+        return body;
+    }
+
+    /// Alerts quote file names and the output of apps. Such text must not mention a whole channel or disguise a link.
+    private static String withoutMarkup(String text) {
+        return text.replace('<', '‹').replace('>', '›').replace("](", "] (").replaceAll("\\B@", "@ ");
     }
 
     private static Map<String, Object> adaptiveCard(String text) {

@@ -1,3 +1,3 @@
-/// Notifies administrators by webhook or email when a node stops responding. Start with `AlertsFeature`.
-/// `NodeOutageDetector` decides what to report, and `Notifier` sends the notification.
+/// Notifies administrators by webhook or email. Start with `AlertsFeature`. `AlertNotifier` reports lasting alerts, and
+/// `OutageNotifier` reports nodes that stop responding.
 package org.carrel.feature.alerts;

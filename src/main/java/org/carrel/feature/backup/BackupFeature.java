@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
 import org.carrel.cli.CommandGroup;
@@ -89,7 +90,14 @@ public final class BackupFeature implements Feature {
 
         node.settings.of(BackupSettings.SECTION).ifPresent(settings -> {
             BackupScheduler schedule = node.closer.add(BackupScheduler.open(plan(settings), cluster, node.time));
-            node.extensions.provide(AlertSource.class, schedule::activeAlerts);
+            node.extensions.provide(AlertSource.class, schedule);
+            running.sessions()
+                    .metrics
+                    .gauge(
+                            "carrel.backup.age.seconds",
+                            "Time since the last complete scheduled backup started",
+                            Map.of(),
+                            schedule::ageSeconds);
         });
     }
 

@@ -32,6 +32,11 @@ record BranchAlerts(AppCatalog catalog, BranchStore store, ClusterReport.Query r
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     @Override
+    public Cost cost() {
+        return Cost.CALLS_NODES;
+    }
+
+    @Override
     public List<Alert> activeAlerts() {
         List<App> apps = LocalBranches.appsIn(catalog);
         if (apps.isEmpty() || !isGateway.getAsBoolean()) return List.of();

@@ -166,7 +166,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
                 && cluster.trust().isPresent()
                 && cluster.roles().contains(Role.AGENT)
                 && node.settings.node().engine().isEmpty())
-            replicas = Optional.of(startReplication(node, closer, cluster, homes, limits.get()));
+            replicas = Optional.of(startReplication(node, closer, running, homes, limits.get()));
         else
             openCaretaker(node, closer, cluster.views, Optional.of(homes), Optional.empty())
                     .start();
@@ -192,7 +192,8 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     }
 
     private static LocalReplicaService startReplication(
-            NodeContext node, Closer closer, ClusterServices cluster, LocalHomes homes, ReplicaLimits limits) {
+            NodeContext node, Closer closer, RunningNode running, LocalHomes homes, ReplicaLimits limits) {
+        ClusterServices cluster = running.cluster();
         NodeId id = cluster.trust().orElseThrow().node();
         StoredCopies copies = node.apps.processLauncher.copies();
         ReplicaFiles files = node.apps.processLauncher.replicas();
@@ -205,6 +206,13 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         HomeReconciler caretaker =
                 openCaretaker(node, closer, cluster.views, Optional.of(homes), Optional.of(replicator));
         node.extensions.provide(AlertSource.class, replicator);
+        running.sessions()
+                .metrics
+                .gauge(
+                        "carrel.replica.age.seconds",
+                        "Age of the last complete replica, for the home on this node whose replica is oldest",
+                        Map.of(),
+                        replicator::oldestReplicaSeconds);
         replicas.start(() -> Stream.<AlertSource>concat(
                         Stream.of(caretaker, replicator), node.extensions.all(HomeAlerts.class).stream())
                 .flatMap(source -> source.activeAlerts().stream())

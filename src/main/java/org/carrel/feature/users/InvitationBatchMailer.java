@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.carrel.auth.registry.UserProfiles;
+import org.carrel.base.mail.TemporaryMailException;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.slf4j.Logger;
@@ -29,13 +31,14 @@ record InvitationBatchMailer(InvitationSender mailer, UserProfiles profiles, Ins
     static final Duration RESEND_AFTER = Duration.ofHours(1);
     private static final Logger LOG = LoggerFactory.getLogger(InvitationBatchMailer.class);
     private static final Duration TIME_TO_FINISH = Duration.ofSeconds(10);
-    private static final int MAX_CONCURRENT_EMAILS = 8;
+    /// One email can go while another waits for a retry. More would delay other requests in the `MailQueue`.
+    private static final int MAX_CONCURRENT_EMAILS = 2;
 
     record Email(RegisteredUser user, String address, String link) {}
 
     /// @param mailed the users whose invitation the mail server accepted, either in this request or within the last
     ///     `RESEND_AFTER`
-    /// @param unsent the number of emails that were not attempted
+    /// @param unsent the number of emails that were not attempted, or that failed temporarily
     record Delivery(Set<UserId> mailed, int unsent) {
         static final Delivery NONE = new Delivery(Set.of(), 0);
     }
@@ -44,8 +47,11 @@ record InvitationBatchMailer(InvitationSender mailer, UserProfiles profiles, Ins
         Instant start = clock.instant();
         Predicate<Email> isSent =
                 email -> profiles.invitationMailed(email.user().id()).isAfter(start.minus(RESEND_AFTER));
-        Queue<Email> queue = new ConcurrentLinkedQueue<>(
-                emails.stream().filter(isSent.negate()).toList());
+        List<Email> remaining = new ArrayList<>(emails);
+        remaining.removeIf(isSent);
+        // In a fixed order, the same few failing addresses could use up the time of every request.
+        Collections.shuffle(remaining);
+        Queue<Email> queue = new ConcurrentLinkedQueue<>(remaining);
         Callable<Object> sender = Executors.callable(() -> sendUntil(start.plus(TIME_BUDGET), queue));
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
@@ -67,6 +73,8 @@ record InvitationBatchMailer(InvitationSender mailer, UserProfiles profiles, Ins
             try {
                 mailer.send(email.address(), email.user().user().externalName(), email.link());
                 profiles.recordInvitationMailed(email.user().id(), clock.instant());
+            } catch (TemporaryMailException _) {
+                queue.add(email);
             } catch (IOException refused) {
                 LOG.warn("could not send invitation email user={}", email.user().user(), refused);
             }

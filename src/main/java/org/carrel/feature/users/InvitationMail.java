@@ -1,21 +1,16 @@
 package org.carrel.feature.users;
 
-import java.io.IOException;
 import java.net.URI;
-import java.util.Optional;
 import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.Mailer;
-import org.carrel.config.Settings;
 import org.carrel.domain.user.MailAddress;
 
 /// Composes the invitation email, which gives a new user the user name and a link for setting a password.
 public final class InvitationMail {
     private InvitationMail() {}
 
-    public static Optional<InvitationSender> createSender(Settings settings) throws IOException {
-        if (settings.operations().mail().isEmpty()) return Optional.empty();
-        Mailer mailer = Mailer.create(settings.operations().mail().get());
-        return Optional.of((address, user, link) -> mailer.send(compose(new MailAddress(address), user, link)));
+    public static InvitationSender createSender(Mailer mailer) {
+        return (address, user, link) -> mailer.send(compose(new MailAddress(address), user, link));
     }
 
     private static Mail compose(MailAddress to, String user, String link) {
@@ -33,10 +28,8 @@ public final class InvitationMail {
     }
 
     /// Creates the sender of the links that lecturers request for students who have forgotten their password.
-    static Optional<InvitationSender> createRecoverySender(Settings settings) throws IOException {
-        if (settings.operations().mail().isEmpty()) return Optional.empty();
-        Mailer mailer = Mailer.create(settings.operations().mail().get());
-        return Optional.of((address, user, link) -> mailer.send(composeRecovery(new MailAddress(address), user, link)));
+    static InvitationSender createRecoverySender(Mailer mailer) {
+        return (address, user, link) -> mailer.send(composeRecovery(new MailAddress(address), user, link));
     }
 
     private static Mail composeRecovery(MailAddress to, String user, String link) {

@@ -35,6 +35,9 @@ import picocli.CommandLine.Parameters;
             "  carrel user import class.csv --yes --csv > links.csv"
         })
 final class UserImportCommand extends UserCommand.Change {
+    /// Together, these requests outlast the minute after which a mail server's rate limit ends.
+    private static final int MAX_STALLED_REQUESTS = 5;
+
     private static final int MAX_FILE_BYTES = 1 << 20;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "Class list (CSV) or users file to import.")
@@ -104,12 +107,15 @@ final class UserImportCommand extends UserCommand.Change {
     }
 
     /// Imports the users and emails their invitations. The server limits the time that one request spends sending
-    /// emails. This method therefore repeats the request until no emails remain or a request sends none.
+    /// emails. This method therefore repeats the request until no emails remain or several in a row send none.
     private RosterInfo applyAndMail(ApiClient client, byte[] content) throws IOException {
         RosterInfo first = send(client, content, "apply=true&mail=true");
         RosterInfo last = first;
         Set<String> mailed = new HashSet<>();
-        while (mailed.addAll(usersWithLink(last, true)) && Objects.requireNonNullElse(last.unsent(), 0) > 0) {
+        int stalled = 0;
+        while (true) {
+            stalled = mailed.addAll(usersWithLink(last, true)) ? 0 : stalled + 1;
+            if (Objects.requireNonNullElse(last.unsent(), 0) == 0 || stalled == MAX_STALLED_REQUESTS) break;
             printlnError("Emails left to send: " + last.unsent() + ".");
             last = send(client, content, "apply=true&mail=true");
         }

@@ -56,7 +56,7 @@ public final class UsersFeature implements Feature {
                     core.file::accounts,
                     core.file,
                     invitations,
-                    InvitationMail.createSender(node.settings),
+                    node.mail.map(InvitationMail::createSender),
                     auth::signOutEverywhere);
 
             WebServices web = running.web();
@@ -69,7 +69,7 @@ public final class UsersFeature implements Feature {
             web.addRoutes(imports.routes());
             node.extensions.provide(
                     StudentAccounts.class,
-                    new StudentAccountService(imports, unused, InvitationMail.createRecoverySender(node.settings)));
+                    new StudentAccountService(imports, unused, node.mail.map(InvitationMail::createRecoverySender)));
         };
     }
 

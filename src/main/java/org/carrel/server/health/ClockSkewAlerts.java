@@ -32,6 +32,11 @@ public record ClockSkewAlerts(Views views, Nodes nodes, Supplier<ClockReading> l
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     @Override
+    public Cost cost() {
+        return Cost.CALLS_NODES;
+    }
+
+    @Override
     public List<Alert> activeAlerts() {
         List<Alert> alerts = new ArrayList<>();
         try {

@@ -30,10 +30,14 @@ public record NodeAlerts(LiveAppCatalog catalog, UsersFile users, List<AlertSour
 
     @Override
     public List<Alert> activeAlerts() {
-        List<Alert> all = new ArrayList<>();
-        all.addAll(settings(catalog.lastProblem()));
-        all.addAll(users(users.file(), users.faults()));
-        for (AlertSource each : sources) all.addAll(each.activeAlerts());
+        return allSources().stream().flatMap(it -> it.activeAlerts().stream()).toList();
+    }
+
+    public List<AlertSource> allSources() {
+        List<AlertSource> all = new ArrayList<>();
+        all.add(() -> settings(catalog.lastProblem()));
+        all.add(() -> users(users.file(), users.faults()));
+        all.addAll(sources);
         return all;
     }
 

@@ -56,6 +56,11 @@ public record SettingsMismatchAlerts(NodeName self, Views views, Nodes nodes) im
     }
 
     @Override
+    public Cost cost() {
+        return Cost.CALLS_NODES;
+    }
+
+    @Override
     public List<Alert> activeAlerts() {
         if (views.current().others().isEmpty()) return List.of();
         List<Alert> alerts = new ArrayList<>();

@@ -38,6 +38,11 @@ public record UsersFileMismatchAlerts(Views views, Nodes nodes, Supplier<FileUse
     private static final int MAX_LISTED_USERS = 5;
 
     @Override
+    public Cost cost() {
+        return Cost.CALLS_NODES;
+    }
+
+    @Override
     public List<Alert> activeAlerts() {
         FileUsers local = localUsers.get();
         List<Alert> alerts = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.View;
@@ -62,6 +64,7 @@ public final class Metrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Object> strongReferences = new CopyOnWriteArrayList<>();
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
+    private final List<Runnable> beforeScrape = new CopyOnWriteArrayList<>();
     private final MultiGauge sessions;
     private final Views views;
 
@@ -104,6 +107,19 @@ public final class Metrics implements AutoCloseable {
                 .tags(tags(labels))
                 .strongReference(true)
                 .register(registry);
+    }
+
+    /// Registers a gauge whose labels change over time.
+    /// @param values supplies the value for each set of labels, once for each scrape
+    public void gauges(String name, String help, Supplier<Map<Map<String, String>, Long>> values) {
+        MultiGauge gauge = MultiGauge.builder(name).description(help).register(registry);
+        beforeScrape.add(() -> {
+            List<MultiGauge.Row<?>> rows = new ArrayList<>();
+            values.get().forEach((labels, value) -> rows.add(MultiGauge.Row.of(Tags.of(tags(labels)), value)));
+            synchronized (this) {
+                gauge.register(rows, true);
+            }
+        });
     }
 
     /// Registers a counter whose value is maintained by the caller. `_total` is appended to its name.
@@ -172,8 +188,12 @@ public final class Metrics implements AutoCloseable {
 
     /// Returns all metrics in the Prometheus text format, version 0.0.4.
     public String scrape() {
-        countSessions(views.current());
-        return registry.scrape();
+        beforeScrape.forEach(Runnable::run);
+        // Another scrape must not replace the rows of a gauge while this one reads them.
+        synchronized (this) {
+            countSessions(views.current());
+            return registry.scrape();
+        }
     }
 
     @Override

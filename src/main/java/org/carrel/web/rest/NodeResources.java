@@ -130,7 +130,7 @@ public record NodeResources(
     private Answer listAlerts(ApiCall apiCall) {
         String node = views.current().nodes().getFirst().name().value();
         return ApiCall.items(alerts.activeAlerts().stream()
-                .map(one -> new TroubleInfo(node, one.about(), one.what(), one.next()))
+                .map(one -> TroubleInfo.of(node, one))
                 .toList());
     }
 

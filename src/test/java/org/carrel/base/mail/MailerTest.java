@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -30,6 +31,22 @@ class MailerTest {
 
     @TempDir
     Path directory;
+
+    @Test
+    void a_4xx_response_and_an_unreachable_server_are_temporary_failures() throws Exception {
+        Mail mail = new Mail(ADA, "", "");
+        SmtpServer server = new SmtpServer(Optional.empty());
+        Mailer mailer = Mailer.create(settingsFor(server, false, Optional.empty(), Optional.empty()));
+        try (server) {
+            for (String command : List.of("MAIL", "RCPT", "DATA")) {
+                server.refuseOnce(command, "451 try again later");
+                assertThatThrownBy(() -> mailer.send(mail)).as(command).isInstanceOf(TemporaryMailException.class);
+                server.refuseOnce(command, "550 see rule 451");
+                assertThatThrownBy(() -> mailer.send(mail)).as(command).isExactlyInstanceOf(IOException.class);
+            }
+        }
+        assertThatThrownBy(() -> mailer.send(mail)).isInstanceOf(TemporaryMailException.class);
+    }
 
     @Test
     void control_characters_cannot_inject_headers_or_smtp_commands() throws Exception {
@@ -104,7 +121,8 @@ class MailerTest {
                     Optional.of("box"),
                     Optional.of(secret),
                     Optional.of(files.certificate()),
-                    Optional.of(new MailSettings.OAuth(url, "app", "smtp"))));
+                    Optional.of(new MailSettings.OAuth(url, "app", "smtp")),
+                    30));
             assertThatThrownBy(() -> mailer.send(new Mail(ADA, "", ""))).hasMessageContaining("401: wrong secret");
             Files.writeString(secret, "a&b\n");
             mailer.send(new Mail(ADA, "", ""));
@@ -126,7 +144,8 @@ class MailerTest {
                 password.map(it -> "carrel"),
                 password,
                 authorities,
-                Optional.empty());
+                Optional.empty(),
+                30);
     }
 
     private static MimeMessage parsed(String mail) throws Exception {

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.carrel.base.mail.TemporaryMailException;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.InvitationBatchMailer.Delivery;
 import org.carrel.feature.users.InvitationBatchMailer.Email;
@@ -16,11 +18,13 @@ import org.junit.jupiter.api.Test;
 class InvitationBatchMailerTest {
     private final AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-10-01T08:00:00Z"));
     private final RegisteredUsers registered = new RegisteredUsers(List::of, now::get);
+    private final AtomicInteger deferrals = new AtomicInteger(2);
     private final List<String> received = new CopyOnWriteArrayList<>();
 
     private void slowServer(String address, String user, String link) throws IOException {
         now.updateAndGet(time -> time.plusSeconds(1));
         if (user.equals("u0")) throw new IOException("no such mailbox");
+        if (user.equals("u1") && deferrals.getAndDecrement() > 0) throw new TemporaryMailException("432 busy");
         received.add(user);
     }
 

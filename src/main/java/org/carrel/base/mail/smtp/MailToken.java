@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.carrel.base.http.client.OutboundHttp;
 import org.carrel.base.json.Json;
 import org.carrel.base.mail.MailSettings;
+import org.carrel.base.mail.TemporaryMailException;
 
 /// Gets an access token for SMTP with the client credentials grant (RFC 6749, section 4.4). Microsoft 365 requires such
 /// a token instead of a password.
@@ -23,7 +24,7 @@ final class MailToken {
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .POST(BodyPublishers.ofString(form))
                 .build();
-        HttpResponse<String> response = new OutboundHttp(Optional.empty()).send(request);
+        HttpResponse<String> response = send(request);
         String token = field(response, "access_token");
         if (token.isEmpty())
             throw new IOException(
@@ -34,6 +35,18 @@ final class MailToken {
                                             response.statusCode(),
                                             field(response, "error_description")));
         return token;
+    }
+
+    private static HttpResponse<String> send(HttpRequest request) throws TemporaryMailException {
+        String cause;
+        try {
+            HttpResponse<String> response = new OutboundHttp(Optional.empty()).send(request);
+            if (response.statusCode() != 429 && response.statusCode() < 500) return response;
+            cause = request.uri() + " responded with status " + response.statusCode();
+        } catch (IOException unreachable) {
+            cause = unreachable.getMessage();
+        }
+        throw new TemporaryMailException("could not get an access token for the mail server: " + cause);
     }
 
     private static String field(HttpResponse<String> response, String name) {

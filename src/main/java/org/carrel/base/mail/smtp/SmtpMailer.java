@@ -7,24 +7,36 @@ import jakarta.mail.Transport;
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Date;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.carrel.base.file.CaFile;
 import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.mail.Mailer;
+import org.carrel.base.mail.TemporaryMailException;
 
 /// Sends email over SMTP with Angus Mail. Emails are rare, so each uses a new connection.
 public record SmtpMailer(MailSettings settings) implements Mailer {
     /// The timeout for each response from the server.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /// Finds a 4xx response or a closed connection in the library's messages. Not every exception has a field for the
+    /// response code: those about the greeting and authentication lack one.
+    private static final Pattern TEMPORARY_RESPONSE = Pattern.compile("(^|response: )(4\\d\\d\\b|\\[EOF])");
+
+    private static final int MAX_CAUSES = 5;
     private static final String UTF_8 = StandardCharsets.UTF_8.name();
 
     @Override
@@ -33,6 +45,7 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
         ClassLoader previous = thread.getContextClassLoader();
         // The library finds its providers through the context class loader.
         thread.setContextClassLoader(SmtpMailer.class.getClassLoader());
+        boolean isAccepted = false;
         try {
             Session session = Session.getInstance(properties());
             MimeMessage message = message(mail, session);
@@ -41,11 +54,13 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
                     transport.connect(settings.user().get(), password());
                 else transport.connect();
                 transport.sendMessage(message, message.getAllRecipients());
+                isAccepted = true;
             }
         } catch (MessagingException refused) {
-            throw new IOException(
-                    settings.server() + " did not accept the email to " + mail.to() + ": " + describe(refused),
-                    refused);
+            // Only the closing of the connection failed, so a retry would send the email twice.
+            if (isAccepted) return;
+            String problem = settings.server() + " did not accept the email to " + mail.to() + ": " + describe(refused);
+            throw isTemporary(refused) ? new TemporaryMailException(problem) : new IOException(problem, refused);
         } finally {
             thread.setContextClassLoader(previous);
         }
@@ -97,11 +112,22 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
         return settings.oauth().isPresent() ? MailToken.fetch(settings.oauth().get(), secret) : secret;
     }
 
+    private static boolean isTemporary(MessagingException refused) {
+        return Stream.<Throwable>iterate(refused, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof SocketException
+                        || cause instanceof SocketTimeoutException
+                        || cause instanceof UnknownHostException
+                        || TEMPORARY_RESPONSE
+                                .matcher(String.valueOf(cause.getMessage()))
+                                .find());
+    }
+
     /// Joins the messages of the chained exceptions. The last one contains the server's response.
     private static String describe(MessagingException refused) {
         StringBuilder text = new StringBuilder();
         Exception each = refused;
-        for (int depth = 0; each != null && depth < 5; depth++) {
+        for (int depth = 0; each != null && depth < MAX_CAUSES; depth++) {
             if (each.getMessage() != null)
                 text.append(text.isEmpty() ? "" : "; ").append(each.getMessage().strip());
             each = each instanceof MessagingException more ? more.getNextException() : null;

@@ -2,12 +2,14 @@ package org.carrel.feature.backup.service;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Alert;
@@ -15,6 +17,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.base.Threads;
 import org.carrel.feature.backup.age.AgeRecipient;
+import org.carrel.feature.backup.model.Completeness;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +27,7 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
             "backup.failed",
             "could not write a backup to {directory}: {cause}",
             "fix the cause, and check that the directory is owned by the user that Carrel runs as. Carrel"
-                    + " tries again in one hour; to create a backup now, run: carrel backup FILE");
+                    + " tries again within an hour; to create a backup now, run: carrel backup FILE");
     private static final AlertType INCOMPLETE = AlertType.error(
             "backup.incomplete",
             "the backup {file} is incomplete: {missing}",
@@ -36,7 +39,9 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
     private static final Duration INITIAL_DELAY = Duration.ofMinutes(5);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
-    private static final Duration RETRY_INTERVAL = Duration.ofHours(1);
+    /// The delay doubles with each failure in a row.
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofMinutes(2);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
 
     private final Plan plan;
     private final BackupDirectory directory;
@@ -44,6 +49,8 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
     private final InstantSource time;
     private Optional<Thread> thread = Optional.empty();
     private volatile Optional<Alert> alert = Optional.empty();
+    private volatile boolean hasChecked;
+    private volatile Optional<Instant> lastComplete = Optional.empty();
 
     /// @param to the directory to which backups are written
     /// @param keep the number of newest backups to keep
@@ -69,8 +76,33 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
     }
 
     private void run() throws InterruptedException {
+        findLastComplete();
         Thread.sleep(INITIAL_DELAY);
-        while (true) Thread.sleep(runIfDue() ? CHECK_INTERVAL : RETRY_INTERVAL);
+        while (true) {
+            Duration delay = FIRST_RETRY_DELAY;
+            while (!runIfDue()) {
+                Thread.sleep(delay);
+                delay = Collections.min(List.of(delay.multipliedBy(2), MAX_RETRY_DELAY));
+            }
+            Thread.sleep(CHECK_INTERVAL);
+        }
+    }
+
+    private void findLastComplete() {
+        try {
+            lastComplete = directory.backups().reversed().stream()
+                    .filter(it -> directory.outcome(it).completeness() == Completeness.COMPLETE)
+                    .findFirst();
+        } catch (IOException | UncheckedIOException unreadable) {
+            log.debug("could not list the backups target_directory={}", plan.to(), unreadable);
+        }
+    }
+
+    /// Returns the time since the last complete backup started, or infinity if none is known.
+    public double ageSeconds() {
+        return lastComplete
+                .map(it -> (double) it.until(time.instant()).toSeconds())
+                .orElse(Double.POSITIVE_INFINITY);
     }
 
     /// Creates a backup if one is due.
@@ -80,11 +112,14 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
             if (directory.backups().ceiling(plan.times().lastDueTime(time.instant())) == null) createBackup();
             // Read from the directory, so that the alert survives a restart.
             alert = directory.backups().reversed().stream().findFirst().flatMap(this::alertIfIncomplete);
+            findLastComplete();
             return true;
         } catch (IOException | RuntimeException failed) {
             log.error("backup failed target_directory={} cause=\"{}\"", plan.to(), failed.toString());
             alert = Optional.of(FAILED.with("directory", plan.to(), "cause", cause(failed)));
             return false;
+        } finally {
+            hasChecked = true;
         }
     }
 
@@ -119,6 +154,11 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
     @Override
     public List<Alert> activeAlerts() {
         return alert.stream().toList();
+    }
+
+    @Override
+    public boolean hasChecked() {
+        return hasChecked;
     }
 
     @Override

@@ -31,6 +31,11 @@ public record OtherNodesHomeProblems(HomeRegistry registry, Views views, Nodes n
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @Override
+    public Cost cost() {
+        return Cost.CALLS_NODES;
+    }
+
+    @Override
     public List<Alert> activeAlerts() {
         View view = views.current();
         if (view.others().isEmpty()) return List.of();

@@ -89,6 +89,9 @@ final class ReplicaUpdates implements AutoCloseable {
     private final Set<Owner> unrecorded = ConcurrentHashMap.newKeySet();
 
     private final Map<Owner, Instant> unprotectedSince = new HashMap<>();
+    /// The time of each home's last complete replica. Without one, it is the time when this process first saw the home.
+    private final Map<Owner, Instant> lastComplete = new ConcurrentHashMap<>();
+
     private final HomeProblems failures = new HomeProblems();
     private final HomeProblems badReplicas = new HomeProblems();
 
@@ -121,6 +124,7 @@ final class ReplicaUpdates implements AutoCloseable {
         justSent.clear();
         failures.retain(homes.registry()::isHere);
         badReplicas.retain(homes.registry()::isHere);
+        lastComplete.keySet().removeIf(user -> !homes.registry().isHere(user));
         unprotectedSince.keySet().removeIf(user -> !homes.registry().isHere(user));
     }
 
@@ -134,6 +138,11 @@ final class ReplicaUpdates implements AutoCloseable {
                 .map(Map.Entry::getKey)
                 .findFirst();
         replicas.values().removeIf(replica -> replica.label().divergesFrom(home.label()));
+        replicas.values().stream()
+                .filter(it -> it.missing().isEmpty())
+                .map(Replica::at)
+                .max(Comparator.naturalOrder())
+                .ifPresentOrElse(at -> lastComplete.put(user, at), () -> lastComplete.putIfAbsent(user, now));
         badReplicas.set(user, problemWith(user, replicas, now));
         if (replicas.isEmpty() && diverged.isEmpty() && !mayCreateReplica) return;
         boolean isUrgent = replicas.isEmpty() || diverged.isPresent();
@@ -242,6 +251,13 @@ final class ReplicaUpdates implements AutoCloseable {
 
     private Problem failure(String reason) {
         return Problem.of(FAILED, "node", homes.me(), "cause", reason);
+    }
+
+    long oldestReplicaSeconds() {
+        Instant now = time.instant();
+        return lastComplete.values().stream()
+                .mapToLong(it -> it.until(now).toSeconds())
+                .reduce(0, Math::max);
     }
 
     TransferQueue queue() {

@@ -225,6 +225,11 @@ public final class Replicator implements AlertSource, AutoCloseable {
         sender.sendBack(held, owner, account, nodes.at(home).api(ReplicaService.class));
     }
 
+    /// Returns the age of the last complete replica, for the home on this node whose replica is oldest.
+    public long oldestReplicaSeconds() {
+        return updates.oldestReplicaSeconds();
+    }
+
     TransferQueue queue() {
         return updates.queue();
     }

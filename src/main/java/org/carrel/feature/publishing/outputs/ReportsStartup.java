@@ -8,8 +8,6 @@ import org.carrel.auth.identity.ConfirmedAddresses;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.base.OnDemandLoop;
 import org.carrel.base.http.Routes;
-import org.carrel.base.mail.MailSettings;
-import org.carrel.base.mail.Mailer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.publishing.runs.RunListener;
 import org.carrel.feature.publishing.service.PublishedAppStore;
@@ -35,19 +33,16 @@ public final class ReportsStartup {
                 node.store.map(ReportAddresses.TYPE), users, users::emailOf, node.users.auth.signer(), node.time);
         node.extensions.provide(ConfirmedAddresses.class, addresses::confirmed);
         var notices = apps.attach(node.store.map(ReportMail.TYPE));
-        Optional<MailSettings> server = node.settings.operations().mail();
-        Optional<ReportMail> mail = Optional.empty();
-        if (server.isPresent())
-            mail = Optional.of(node.closer.add(new ReportMail(new ReportMail.Parts(
-                    Mailer.create(server.get()),
-                    node.settings.portal(),
-                    apps,
-                    subscriptions,
-                    addresses,
-                    notices,
-                    node.users.statuses,
-                    reports.pathMode(),
-                    node.time))));
+        Optional<ReportMail> mail = node.mail.map(queue -> new ReportMail(new ReportMail.Parts(
+                queue,
+                node.settings.portal(),
+                apps,
+                subscriptions,
+                addresses,
+                notices,
+                node.users.statuses,
+                reports.pathMode(),
+                node.time)));
         mail.ifPresent(it -> node.extensions.provide(RunListener.class, it));
         resources = new ReportResources(reports, subscriptions, addresses, mail, node.audit);
         eraseWithUsers(node, addresses);

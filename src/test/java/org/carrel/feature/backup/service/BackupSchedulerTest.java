@@ -76,6 +76,17 @@ class BackupSchedulerTest {
     }
 
     @Test
+    void the_age_counts_from_the_last_complete_backup() throws Exception {
+        BackupScheduler scheduler = calendar(directory);
+        assertThat(scheduler.ageSeconds()).isInfinite();
+        scheduler.runIfDue();
+        missing = List.of("node n2 was not backed up");
+        now = now.plus(Duration.ofDays(1));
+        scheduler.runIfDue();
+        assertThat(scheduler.ageSeconds()).isEqualTo(86_400);
+    }
+
+    @Test
     void a_missed_backup_runs_later() throws Exception {
         calendar(directory).runIfDue();
         now = now.plus(Duration.ofDays(5));

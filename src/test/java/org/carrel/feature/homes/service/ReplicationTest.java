@@ -61,6 +61,17 @@ class ReplicationTest {
     }
 
     @Test
+    void the_replica_age_grows_until_a_home_is_replicated_again() throws Exception {
+        replicatedNote("first");
+        n1.round();
+        lab.clock.advance(Duration.ofHours(25));
+        assertThat(n1.replicator.oldestReplicaSeconds()).isEqualTo(25 * 3600);
+        lab.replicate(n1);
+        n1.round();
+        assertThat(n1.replicator.oldestReplicaSeconds()).isZero();
+    }
+
+    @Test
     void the_user_of_a_dead_node_continues_and_loses_nothing_when_it_returns() throws Exception {
         n1.writeInSession("note", "first");
         byte[] large = new byte[3 * ReplicaService.MAX_PIECE_BYTES + 17];

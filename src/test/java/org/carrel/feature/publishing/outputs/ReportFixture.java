@@ -20,6 +20,7 @@ import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.json.Json;
 import org.carrel.base.mail.Mail;
+import org.carrel.base.mail.MailQueue;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.Digest;
 import org.carrel.domain.user.UserId;
@@ -79,7 +80,7 @@ public final class ReportFixture {
             var addresses = new ReportAddresses(
                     store.map(ReportAddresses.TYPE), Accounts.BY_NAME, _ -> "root@lab.example", DISK.signer(), clock);
             var mail = new ReportMail(new ReportMail.Parts(
-                    sent::add,
+                    new MailQueue(sent::add, 60_000, clock),
                     URI.create("https://lab.example"),
                     apps,
                     subscriptions,

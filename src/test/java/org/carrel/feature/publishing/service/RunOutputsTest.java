@@ -34,6 +34,8 @@ import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.http.RequestId;
 import org.carrel.base.json.Json;
 import org.carrel.base.mail.Mail;
+import org.carrel.base.mail.MailQueue;
+import org.carrel.base.mail.TemporaryMailException;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.Digest;
 import org.carrel.domain.access.UserStatus;
@@ -79,7 +81,7 @@ class RunOutputsTest {
     private final FakeRenderer renderer = new FakeRenderer();
     private final BlockingQueue<Mail> sent = new LinkedBlockingQueue<>();
     private final Set<UserId> disabled = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger mailRefusals = new AtomicInteger();
+    private final BlockingQueue<IOException> mailRefusals = new LinkedBlockingQueue<>();
     private volatile CompletableFuture<Boolean> mailAccepted = CompletableFuture.completedFuture(true);
     private PublishingFixture lab;
     private PublishingFixture.Machine gateway;
@@ -89,6 +91,7 @@ class RunOutputsTest {
     private OutputFiles outputs;
     private Subscriptions subscriptions;
     private ReportAddresses addresses;
+    private MailQueue queue;
     private ReportMail mail;
 
     @BeforeEach
@@ -110,8 +113,9 @@ class RunOutputsTest {
                 lab.accounts,
                 user -> disabled.contains(user) ? new UserStatus.Disabled() : new UserStatus.Active(Set.of()),
                 () -> 0);
+        queue = new MailQueue(this::send, 60_000, lab.clock);
         mail = new ReportMail(new ReportMail.Parts(
-                this::send,
+                queue,
                 URI.create("https://lab.example"),
                 gateway.appStore,
                 subscriptions,
@@ -127,7 +131,7 @@ class RunOutputsTest {
 
     @AfterEach
     void close() {
-        mail.close();
+        queue.close();
         outputs.close();
         executor.close();
         lab.close();
@@ -364,7 +368,7 @@ class RunOutputsTest {
     @Test
     void a_confirmation_that_was_not_sent_can_be_requested_again_after_seconds() throws Exception {
         MailAddress home = new MailAddress("ada@home.example");
-        mailRefusals.set(1);
+        mailRefusals.add(new IOException("550 no such mailbox"));
         assertThatThrownBy(() -> mail.sendConfirmation(ADA, home)).hasMessageContaining("could not send");
         lab.clock.advance(Duration.ofSeconds(5));
         mail.sendConfirmation(ADA, home);
@@ -404,7 +408,7 @@ class RunOutputsTest {
         subscriptions.add(guid, ADA);
         Run failed = run("error in private data");
         Run good = run("monday");
-        mailRefusals.set(1);
+        mailRefusals.add(new TemporaryMailException("421 try again later"));
         mail.finished(app(), failed);
         mail.finished(app(), good);
         assertThat(nextMail().to()).hasToString("ada@lab.example");
@@ -437,7 +441,7 @@ class RunOutputsTest {
     }
 
     private void send(Mail email) throws IOException {
-        if (mailRefusals.getAndDecrement() > 0) throw new IOException("421 try again later");
+        if (!mailRefusals.isEmpty()) throw mailRefusals.remove();
         sent.add(email);
         mailAccepted.join();
     }

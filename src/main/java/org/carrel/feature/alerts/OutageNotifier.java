@@ -11,16 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Notifies administrators when a node stops responding and when it recovers.
-public final class Notifier implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Notifier.class);
+final class OutageNotifier implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(OutageNotifier.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     /// The number of attempts per message. The delay grows with each attempt.
     private static final int MAX_ATTEMPTS = 5;
-
-    /// A way of delivering notifications. Sending may block for a few seconds.
-    public interface Channel {
-        void send(Notification notification) throws IOException, InterruptedException;
-    }
 
     private final Views views;
     private final NodeOutageDetector detector;
@@ -30,11 +25,11 @@ public final class Notifier implements AutoCloseable {
     private final Thread thread;
     private volatile long checkCount;
 
-    public Notifier(NodeName me, Views views, List<Channel> channels, InstantSource time) {
+    OutageNotifier(NodeName me, Views views, List<Channel> channels, InstantSource time) {
         this(me, views, channels, time, CHECK_INTERVAL);
     }
 
-    Notifier(NodeName me, Views views, List<Channel> channels, InstantSource time, Duration interval) {
+    OutageNotifier(NodeName me, Views views, List<Channel> channels, InstantSource time, Duration interval) {
         this.views = views;
         this.detector = new NodeOutageDetector(me);
         this.channels = List.copyOf(channels);

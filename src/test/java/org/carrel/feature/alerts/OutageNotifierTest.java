@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.view.OtherNode;
@@ -20,7 +21,7 @@ import org.carrel.support.FakeAgent;
 import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
-class NotifierTest {
+class OutageNotifierTest {
     private final FakeAgent agent = FakeAgent.withApps();
     private final List<String> posted = new CopyOnWriteArrayList<>();
 
@@ -37,7 +38,7 @@ class NotifierTest {
         URI hook = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/hook");
         InstantSource time = () -> FakeAgent.NOW.plus(NodeOutageDetector.MIN_OUTAGE);
         agent.putMember(TestMembers.node(2, OtherNode.State.UP, 1, Metadata.NONE));
-        try (Notifier notifier = new Notifier(
+        try (OutageNotifier notifier = new OutageNotifier(
                 FakeAgent.NODE,
                 agent,
                 List.of(new Webhook(hook, WebhookFormat.of(hook))),
@@ -67,6 +68,7 @@ class NotifierTest {
     /// Returns the request body for the URL without sending a request.
     private static JsonNode bodyFor(String url) {
         URI hook = URI.create(url);
-        return Json.tree(new Webhook(hook, WebhookFormat.of(hook)).body(new Notification("down", "node-silent", "n2")));
+        return Json.tree(new Webhook(hook, WebhookFormat.of(hook))
+                .body(new Notification("subject", "down", "node-silent", "n2", Map.of())));
     }
 }

@@ -1,0 +1,230 @@
+package org.carrel.feature.alerts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertType;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.view.View;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.node.Metadata;
+import org.carrel.support.MemoryDisk;
+import org.carrel.support.Stores;
+import org.carrel.support.TestClock;
+import org.carrel.support.TestMembers;
+import org.junit.jupiter.api.Test;
+
+/// Runs the notifiers of several nodes on replicated stores, with a manually advanced clock.
+class AlertNotifierTest {
+    private static final AlertType DISK = AlertType.error("disk.full", "{free} MiB free", "free up space");
+    private static final AlertType APP = AlertType.warning("starts.failed", "{app} failed", "read the log")
+            .per("app")
+            .clusterWide();
+    private static final Alert FULL = DISK.with("free", 1);
+
+    private final TestClock clock = new TestClock();
+    private final List<Notification> sent = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
+
+    private final class Node {
+        final int number = nodes.size() + 1;
+        final NodeName name = new NodeName("n" + number);
+        final MemoryDisk disk = new MemoryDisk();
+        List<Alert> alerts = List.of();
+        boolean hasChecked = true;
+        boolean isGateway = true;
+        boolean isUp = true;
+        boolean canSend = true;
+        ReplicatedStore store;
+        Recipient recipient;
+        AlertNotifier notifier;
+
+        Node(Alert... initial) throws IOException {
+            alerts = List.of(initial);
+            nodes.add(this);
+            restart();
+        }
+
+        void restart() throws IOException {
+            store = Stores.on(disk, clock);
+            recipient = new Recipient("ada", "ada@lab.example", notification -> {
+                if (!canSend) throw new IOException("refused");
+                sent.add(notification);
+            });
+            notifier = new AlertNotifier(
+                    name, URI.create("https://lab.example"), store, List.of(recipient), clock.instant());
+            store.joinCluster(() -> isGateway);
+        }
+
+        void update() throws Exception {
+            Map<NodeName, OtherNode> others = new HashMap<>();
+            for (Node other : nodes)
+                if (other != this)
+                    others.put(
+                            other.name,
+                            TestMembers.node(
+                                    other.number,
+                                    other.isUp ? OtherNode.State.UP : OtherNode.State.UNREACHABLE,
+                                    1,
+                                    Metadata.NONE));
+            List<Alert> all = Stream.concat(alerts.stream(), recipient.activeAlerts().stream())
+                    .toList();
+            notifier.update(
+                    new AlertPoller.Result(all, hasChecked),
+                    new View(0, Map.of(), Map.of(), List.of(), others),
+                    clock.instant());
+        }
+    }
+
+    /// All nodes act at the same moment, without knowing what the others do in that round.
+    private void runMinutes(int minutes) throws Exception {
+        List<Node> up = nodes.stream().filter(it -> it.isUp).toList();
+        for (int round = 0; round < 4 * minutes; round++) {
+            for (Node from : up)
+                for (Node to : up) if (from != to) Stores.send(from.store, from.isGateway, to.store, to.isGateway);
+            for (Node node : up) node.update();
+            clock.advance(Duration.ofSeconds(15));
+        }
+    }
+
+    private List<String> subjects() {
+        return sent.stream().map(Notification::subject).toList();
+    }
+
+    @Test
+    void an_alert_whose_values_change_is_sent_once_and_again_when_it_clears_or_returns() throws Exception {
+        Node node = new Node(FULL);
+        runMinutes(2);
+        node.alerts = List.of(DISK.with("free", 2));
+        runMinutes(10);
+        node.alerts = List.of();
+        runMinutes(2);
+        node.alerts = List.of(DISK.with("free", 3));
+        runMinutes(2);
+        assertThat(subjects())
+                .containsExactly("Carrel: 1 MiB free", "Carrel: resolved: 1 MiB free", "Carrel: 3 MiB free");
+    }
+
+    @Test
+    void changes_that_last_less_than_a_minute_are_not_sent() throws Exception {
+        Node node = new Node(FULL);
+        runMinutes(2);
+        for (int i = 0; i < 10; i++) {
+            node.alerts = List.of(i % 2 == 0 ? APP.with("app", "a") : FULL);
+            runMinutes(1);
+        }
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void a_restart_neither_repeats_nor_resolves_a_problem_that_is_found_again_later() throws Exception {
+        Node node = new Node(FULL);
+        runMinutes(2);
+        for (boolean isSlow : List.of(false, true)) {
+            node.restart();
+            node.alerts = List.of();
+            node.hasChecked = !isSlow;
+            runMinutes(isSlow ? 60 : 5);
+            node.alerts = List.of(FULL);
+            runMinutes(5);
+        }
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void a_problem_that_a_restart_fixed_is_resolved() throws Exception {
+        Node node = new Node(FULL);
+        runMinutes(2);
+        node.restart();
+        node.alerts = List.of();
+        runMinutes(7);
+        assertThat(sent).extracting(Notification::event).containsExactly("alerts", "alerts-resolved");
+    }
+
+    @Test
+    void a_problem_that_three_nodes_see_is_sent_once_and_ends_when_none_sees_it() throws Exception {
+        for (int i = 0; i < 3; i++) new Node(APP.with("app", "a"));
+        runMinutes(3);
+        for (Node node : nodes) {
+            assertThat(subjects()).containsExactly("Carrel: a failed");
+            node.alerts = List.of();
+            runMinutes(3);
+        }
+        assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void a_gateway_sends_the_problems_of_all_nodes_in_one_message() throws Exception {
+        Node agent = new Node(FULL);
+        agent.isGateway = false;
+        new Node(FULL, FULL.reportedBy(agent.name));
+        new Node(FULL);
+        runMinutes(5);
+        assertThat(subjects()).containsExactly("Carrel: 3 new problems");
+        assertThat(sent.getFirst().node()).isEqualTo("n2");
+    }
+
+    @Test
+    void a_flood_of_one_kind_makes_one_short_message_that_starts_with_the_errors() throws Exception {
+        new Node(IntStream.range(0, 300)
+                .mapToObj(i -> i == 299 ? FULL : APP.with("app", i + "x".repeat(900)))
+                .toArray(Alert[]::new));
+        runMinutes(3);
+        assertThat(sent).hasSize(1);
+        assertThat(sent.getFirst().text())
+                .contains("problems.\n\nError on n1: 1 MiB free", " more.")
+                .hasSizeLessThan(8000);
+    }
+
+    @Test
+    void the_problems_of_a_failed_sender_stay_open_until_it_has_left_the_cluster() throws Exception {
+        Node first = new Node(FULL);
+        new Node();
+        runMinutes(3);
+        first.isUp = false;
+        runMinutes(30);
+        nodes.remove(first);
+        runMinutes(14);
+        assertThat(sent).hasSize(1);
+        runMinutes(2);
+        assertThat(sent).extracting(Notification::node).containsExactly("n1", "n2");
+    }
+
+    @Test
+    void another_gateway_sends_if_the_first_cannot() throws Exception {
+        new Node(FULL).canSend = false;
+        new Node();
+        runMinutes(20);
+        assertThat(sent).extracting(Notification::node).containsExactly("n2");
+    }
+
+    @Test
+    void an_undelivered_message_raises_an_alert_and_is_sent_after_a_restart() throws Exception {
+        Node node = new Node(FULL);
+        node.canSend = false;
+        runMinutes(60);
+        assertThat(node.recipient.activeAlerts()).hasSize(1);
+        node.restart();
+        node.canSend = true;
+        runMinutes(20);
+        assertThat(subjects()).containsExactly("Carrel: 1 MiB free");
+    }
+
+    @Test
+    void quoted_text_is_not_markup_in_a_chat() throws Exception {
+        new Node(APP.with("app", "<!channel> @all [a](b) {app} $1\nx@y"));
+        runMinutes(2);
+        Object body = new Webhook(URI.create("https://chat.lab.example"), WebhookFormat.TEXT).body(sent.getFirst());
+        assertThat(body).asString().contains("‹!channel› @ all [a] (b) {app} $1 x@y failed");
+    }
+}
