@@ -1,5 +1,4 @@
 // Everything on this cluster, for administrators.
-import { alertRow, loadAlertTranslations } from "./alerts.js";
 import { facts, list, me as askMe, stillIn } from "./api.js";
 import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, showLog, stop, toast } from "./frame.js";
@@ -11,6 +10,7 @@ import { ownersWords, stateChip, whose } from "./whose.js";
 import { ago, at, bytes, n, percent, t } from "./words.js";
 
 let describeQueue;
+let alerts;
 const me = facts().me ?? (await askMe());
 const main = frame({ me });
 const online = connection(main);
@@ -121,7 +121,7 @@ async function loadRest() {
 /** What lasts stays shown: bad settings, lines of the users file that don't count, workloads nobody owns. */
 async function loadTroubles() {
   const found = await list("/troubles").catch(() => undefined);
-  if (found?.length) await loadAlertTranslations();
+  if (found?.length) alerts ??= await import("./alerts.js").catch(() => undefined);
   checked = !!found;
   troubles = found ?? troubles;
   showTroubles();
@@ -141,7 +141,7 @@ function showTroubles() {
       const affected = live.filter((session) => session.node === machine.name && !isWarm(session)).length;
       return h("li", { key: `silent ${machine.name}` }, h("strong", {}, silenceOf(machine)), ` ${n("admin.affected", affected)}`, h("p.hint", {}, t("admin.silent-next")));
     }),
-    ...troubles.map(alertRow),
+    ...troubles.map((alert) => alerts?.alertRow(alert) ?? h("li", { lang: "en" }, alert.what)),
   );
 }
 

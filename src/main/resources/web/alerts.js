@@ -7,11 +7,10 @@ import { t } from "./words.js";
 const PLACEHOLDER = /\{(\w+)\}/g;
 const language = document.documentElement.lang || "en";
 /** @type {Record<string, string>} */
-let templates = {};
+const templates = language === "en" ? {} : await loadTemplates();
 
-export async function loadAlertTranslations() {
-  if (language === "en" || Object.keys(templates).length > 0) return;
-  templates = await fetch(new URL(`messages/${language}.alerts.json`, import.meta.url))
+function loadTemplates() {
+  return fetch(new URL(`messages/${language}.alerts.json`, import.meta.url))
     .then((answer) => (answer.ok ? answer.json() : {}))
     .catch(() => ({}));
 }
