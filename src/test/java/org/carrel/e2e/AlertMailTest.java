@@ -10,6 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.carrel.feature.backup.age.AgeKey;
 import org.carrel.support.Await;
 import org.carrel.support.SmtpServer;
@@ -82,6 +84,20 @@ class AlertMailTest {
             writeUsers(cluster, RunningCarrel.USERS);
             awaitMails(BAD_LINE, 2);
             assertRaisedAndResolvedOnce(BAD_LINE);
+        }
+    }
+
+    @Test
+    void a_class_list_is_mailed_in_full_despite_the_rate_limit_and_a_temporary_refusal() throws Exception {
+        try (RunningCarrel carrel = RunningCarrel.up(settings)) {
+            String lines = IntStream.range(0, 16)
+                    .mapToObj(i -> "student" + i + "@lab.example\n")
+                    .collect(Collectors.joining());
+            Path list = Files.writeString(carrel.state().resolve("class.csv"), "email\n" + lines);
+            server.refuseOnce("DATA", "432 too many connections");
+            String output = carrel.command("user", "import", list.toString(), "--group", "stats", "--mail", "--yes")
+                    .output();
+            assertThat(mails("Subject: Your account")).as(output).hasSize(16);
         }
     }
 
