@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -57,5 +59,28 @@ public interface Nodes {
             threads.shutdownNow();
         }
         return new Responses<>(answers, unreachable);
+    }
+
+    /// Returns the names of the nodes that did not respond, except those that are known to store no homes.
+    /// @param api the queried API, which only nodes with homes have
+    default List<String> silentWithHomes(View view, Responses<?> responses, Class<?> api) {
+        return responses.unreachable().stream()
+                .filter(name -> mayStoreHomes(view, name, api))
+                .map(NodeName::value)
+                .toList();
+    }
+
+    private boolean mayStoreHomes(View view, NodeName name, Class<?> api) {
+        if (view.nodes().stream().noneMatch(own -> own.name().equals(name)))
+            return Optional.ofNullable(view.others().get(name))
+                    .flatMap(OtherNode::hint)
+                    .map(OtherNode.Hint::runsLocalSessions)
+                    .orElse(true);
+        try {
+            at(name).api(api);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 }

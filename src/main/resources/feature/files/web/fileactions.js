@@ -53,7 +53,7 @@ export async function restore(path, version, isFolder) {
 
 /** @param {string} path of a file or a folder */
 export async function showVersions(path) {
-  const { items } = await get(url("/files/versions", { path }), ...EXPECTED);
+  const { items, silent = [] } = await get(url("/files/versions", { path }), ...EXPECTED);
   const item = (/** @type {{ version: string, savedAt: string, type: string, size: number }} */ { version, savedAt, type, size }) => {
     const label = (/** @type {string} */ key) => t("files.action", { action: t(key), name: at(savedAt) });
     const actions =
@@ -67,7 +67,8 @@ export async function showVersions(path) {
   };
   const box = dialog(
     t("files.versions-title", { name: printable(path) || t("files.home") }),
-    items.length > 0 ? h("ul.versions", {}, items.map(item)) : h("p", {}, t("files.versions-none")),
+    silent.length > 0 && h("p", {}, t("files.versions-silent", { nodes: silent.join(", ") })),
+    items.length > 0 ? h("ul.versions", {}, items.map(item)) : silent.length === 0 && h("p", {}, t("files.versions-none")),
     h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.close"))),
   );
   const chosen = await resultOf(box);

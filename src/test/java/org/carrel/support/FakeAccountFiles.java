@@ -62,8 +62,8 @@ public final class FakeAccountFiles implements AccountFiles {
     }
 
     @Override
-    public List<Version> versions(AccountId account, HomePath path) {
-        return List.of(new Version(FileSource.Snapshot.parse("0-n1"), Instant.EPOCH, FILE));
+    public Versions versions(AccountId account, HomePath path) {
+        return new Versions(List.of(new Version(FileSource.Snapshot.parse("0-n1"), Instant.EPOCH, FILE)), List.of());
     }
 
     @Override

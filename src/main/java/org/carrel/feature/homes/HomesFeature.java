@@ -250,7 +250,8 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     private static void addRoutes(NodeContext node, RunningNode running, Optional<HomeService> service) {
         Views views = running.cluster().views;
         Nodes nodes = running.cluster().nodes;
-        ClusterReplicas replicas = new ClusterReplicas(views, nodes);
+        ClusterReplicas replicas = new ClusterReplicas(
+                views, nodes, node.settings.of(ReplicaSettings.SECTION).isPresent());
         node.extensions.provide(ReplicaLocator.class, replicas);
         node.extensions.provide(Failovers.class, replicas);
         HomeResources resources = new HomeResources(service, replicas, nodes, views, node.users::canSignIn, node.audit);

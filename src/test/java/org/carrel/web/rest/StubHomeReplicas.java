@@ -22,7 +22,8 @@ final class StubHomeReplicas implements Replicas {
     public Listing all() {
         return new Listing(
                 Map.of(ADA, List.of(ADA_REPLICA)),
-                Map.of(ADA, new Returned(ADA, new NodeName("n9"), FakeAgent.NOW, "from n9 2026-01-02 08.30")));
+                Map.of(ADA, new Returned(ADA, new NodeName("n9"), FakeAgent.NOW, "from n9 2026-01-02 08.30")),
+                List.of());
     }
 
     @Override

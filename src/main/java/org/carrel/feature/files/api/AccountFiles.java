@@ -30,6 +30,9 @@ public interface AccountFiles {
     /// @param at the time of the snapshot
     record Version(FileSource.Snapshot source, Instant at, FileEntry entry) {}
 
+    /// @param silent the nodes that did not respond, which may have further versions
+    record Versions(List<Version> items, List<String> silent) {}
+
     /// @param kept the number of files that were not added, because their name was taken
     record Added(long files, long kept) {}
 
@@ -80,7 +83,7 @@ public interface AccountFiles {
     Usage measure(AccountId account, HomePath folder) throws IOException, InterruptedException;
 
     /// Returns the versions on all reachable nodes, newest first. Equal versions of a file are listed once.
-    List<Version> versions(AccountId account, HomePath path) throws IOException, InterruptedException;
+    Versions versions(AccountId account, HomePath path) throws IOException, InterruptedException;
 
     /// Replaces a file with an earlier version, or adds the files that a folder has lost since that version.
     void restore(AccountId account, HomePath path, FileSource.Snapshot version)

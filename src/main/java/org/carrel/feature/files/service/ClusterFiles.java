@@ -236,13 +236,14 @@ public final class ClusterFiles implements AccountFiles {
     }
 
     @Override
-    public List<AccountFiles.Version> versions(AccountId account, HomePath path)
-            throws IOException, InterruptedException {
+    public Versions versions(AccountId account, HomePath path) throws IOException, InterruptedException {
         Nodes.Responses<List<FileEntry>> responses = router().nodes()
                 .all(router().views().current(), VERSIONS_TIMEOUT, node -> {
                     List<FileEntry> found = new ArrayList<>();
                     try (WorkerConnection worker = router().openVersions(account, node.api(NodeFiles.class))) {
                         collect(worker, found, "versions", path);
+                    } catch (FileFailure failure) {
+                        if (failure.reason() != Reason.NOT_FOUND) throw failure;
                     }
                     return found;
                 });
@@ -258,10 +259,12 @@ public final class ClusterFiles implements AccountFiles {
         versions.sort(Comparator.comparing(AccountFiles.Version::at));
         // Of equal versions, the oldest is kept, because the newest may be the replica, which is about to be renamed.
         Set<FileEntry> seen = new HashSet<>();
-        return versions.stream()
+        List<Version> distinct = versions.stream()
                 .filter(it -> it.entry().type() == FileEntry.Type.FOLDER || seen.add(it.entry()))
                 .toList()
                 .reversed();
+        return new Versions(
+                distinct, router().nodes().silentWithHomes(router().views().current(), responses, NodeFiles.class));
     }
 
     @Override

@@ -26,6 +26,14 @@ final class FileJson {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record FileUsage(long usedBytes, @Nullable Long limitBytes) {}
 
+    /// @param silent the nodes that did not respond, which may have further versions
+    record FileVersions(List<FileVersion> items, List<String> silent) {
+        static FileVersions of(AccountFiles.Versions versions) {
+            return new FileVersions(
+                    versions.items().stream().map(FileVersion::of).toList(), versions.silent());
+        }
+    }
+
     /// A file or folder in a snapshot.
     record FileVersion(String version, Instant savedAt, String type, long size) {
         static FileVersion of(AccountFiles.Version version) {

@@ -20,7 +20,7 @@ import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.files.web.FileJson.FileInfo;
 import org.carrel.feature.files.web.FileJson.FileUsage;
-import org.carrel.feature.files.web.FileJson.FileVersion;
+import org.carrel.feature.files.web.FileJson.FileVersions;
 import org.carrel.feature.files.web.FileJson.FolderPage;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ApiRefusal;
@@ -67,7 +67,7 @@ public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Pr
                 route(
                         this::versions,
                         Route.get(FILES + "/versions", "listFileVersions", "List earlier versions of a file or folder")
-                                .answersList(FileVersion.class, "the versions, newest first")),
+                                .answers(200, FileVersions.class, "the versions, newest first")),
                 change(
                         "upload",
                         this::upload,
@@ -170,8 +170,7 @@ public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Pr
     }
 
     private Answer versions(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        return ApiCall.items(
-                files.versions(account, path).stream().map(FileVersion::of).toList());
+        return ApiCall.json(200, FileVersions.of(files.versions(account, path)));
     }
 
     private Answer upload(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {

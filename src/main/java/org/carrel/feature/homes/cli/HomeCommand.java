@@ -13,6 +13,7 @@ import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.homes.web.HomeInfo;
+import org.carrel.feature.homes.web.HomeList;
 import org.carrel.feature.homes.web.HomeMoveRequest;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
@@ -95,7 +96,10 @@ public final class HomeCommand extends ApiCommand {
     }
 
     private int list(ApiClient client) throws IOException {
-        List<HomeInfo> homes = client.list(ApiProtocol.HOMES, HomeInfo.class);
+        HomeList listed = client.get(ApiProtocol.HOMES, HomeList.class);
+        for (String node : listed.silent())
+            printlnError(Formatting.clean(node) + " is not responding. Replicas on that node are not listed.");
+        List<HomeInfo> homes = listed.items();
         if (server.json) printJsonItems(homes);
         else if (homes.isEmpty())
             printlnError("No home directories to list. Either no user has one yet, or the nodes use shared storage.");

@@ -18,7 +18,9 @@ import org.carrel.feature.homes.api.ReplicaLocator;
 import org.carrel.feature.homes.service.HomeService.Answer;
 
 /// Lists and restores replicas of home directories by querying every node.
-public record ClusterReplicas(Views views, Nodes nodes) implements Replicas, ReplicaLocator, Failovers {
+/// @param isEnabled whether the cluster keeps replicas. Otherwise, no node is expected to respond
+public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
+        implements Replicas, ReplicaLocator, Failovers {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     /// How long a restore waits for the nodes to list their replicas. This exceeds `TIMEOUT`, because a slow node
     /// may have the newest or the only replica.
@@ -54,7 +56,10 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas, Rep
     private Listing all(Duration timeout) throws InterruptedException {
         Map<Owner, List<LocatedReplica>> all = new HashMap<>();
         Map<Owner, ReplicaService.Returned> returned = new HashMap<>();
-        inventories(nodes, views.current(), timeout).forEach((node, kept) -> {
+        View view = views.current();
+        var responses =
+                nodes.all(view, timeout, node -> node.api(ReplicaService.class).inventory());
+        responses.answers().forEach((node, kept) -> {
             // A copy from `LocalSnapshots` is on the home's own disk, so it must not look like protection.
             for (ReplicaService.Replica replica : kept.replicas())
                 if (!replica.home().equals(node))
@@ -62,14 +67,19 @@ public record ClusterReplicas(Views views, Nodes nodes) implements Replicas, Rep
             kept.returned().forEach(one -> returned.put(one.user(), one));
         });
         all.values().forEach(ClusterReplicas::sortNewestFirst);
-        return new Listing(all, returned);
+        return new Listing(
+                all, returned, isEnabled ? nodes.silentWithHomes(view, responses, ReplicaService.class) : List.of());
     }
 
     @Override
     public Answer<LocatedReplica> restore(Owner user) throws InterruptedException {
-        List<LocatedReplica> some = all(RESTORE_TIMEOUT).kept().getOrDefault(user, List.of());
+        Listing listing = all(RESTORE_TIMEOUT);
+        List<LocatedReplica> some = listing.kept().getOrDefault(user, List.of());
         if (some.isEmpty())
             return new Answer.Refused<>("no reachable server has a replica of the home directory of " + user
+                    + (listing.silent().isEmpty()
+                            ? ""
+                            : " (not responding: " + String.join(", ", listing.silent()) + ")")
                     + "; to create an empty home directory, run: carrel home move " + user + " NODE --without-files");
         LocatedReplica newest = some.getFirst();
         try {

@@ -15,7 +15,8 @@ public interface Replicas {
 
     /// @param kept each user's replicas, newest first
     /// @param returned the files that were returned by a previously unreachable node
-    record Listing(Map<Owner, List<LocatedReplica>> kept, Map<Owner, Returned> returned) {}
+    /// @param silent the nodes that did not respond
+    record Listing(Map<Owner, List<LocatedReplica>> kept, Map<Owner, Returned> returned, List<String> silent) {}
 
     Listing all() throws InterruptedException;
 

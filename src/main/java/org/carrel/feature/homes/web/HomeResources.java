@@ -66,7 +66,7 @@ public final class HomeResources {
         return List.of(
                 Route.get(ApiProtocol.HOMES, "listHomes", "List users' home directories and the nodes that store them")
                         .requires(AccessRule.ADMIN)
-                        .answersList(HomeInfo.class, "the response lists the home directories, sorted by user")
+                        .answers(200, HomeList.class, "the response lists the home directories, sorted by user")
                         .handledBy(this::list),
                 Route.get(
                                 HOME_PATH,
@@ -109,14 +109,15 @@ public final class HomeResources {
     }
 
     private Answer list(ApiCall apiCall) throws IOException, InterruptedException {
-        if (localHomes.isEmpty()) return ApiCall.items(List.of());
+        if (localHomes.isEmpty()) return ApiCall.json(200, new HomeList(List.of(), List.of()));
         Replicas.Listing copies = replicas.all();
-        return ApiCall.items(localHomes.orElseThrow().locations().entries().entrySet().stream()
+        List<HomeInfo> homes = localHomes.orElseThrow().locations().entries().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(home -> HomeInfo.at(
                         home.getKey().value(), home.getValue().node().value()))
                 .map(home -> withReplicas(home, copies))
-                .toList());
+                .toList();
+        return ApiCall.json(200, new HomeList(homes, copies.silent()));
     }
 
     private Answer get(ApiCall apiCall) throws IOException, InterruptedException {

@@ -173,7 +173,7 @@ final class MemoryHomes implements AccountFiles {
     }
 
     @Override
-    public List<Version> versions(AccountId account, HomePath path) {
+    public Versions versions(AccountId account, HomePath path) {
         throw new UnsupportedOperationException();
     }
 

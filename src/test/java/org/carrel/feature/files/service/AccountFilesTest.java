@@ -63,11 +63,18 @@ class AccountFilesTest {
     }
 
     @Test
+    void the_list_of_versions_names_the_nodes_that_did_not_respond() throws Exception {
+        assertThat(files.versions(ada, path("missing")).silent()).isEmpty();
+        fixture.addAbsentNode("n9");
+        assertThat(files.versions(ada, path("missing")).silent()).containsExactly("n9");
+    }
+
+    @Test
     void only_a_change_creates_a_home() throws Exception {
         AccountId bob = fixture.account("bob");
         assertThat(files.list(bob, ROOT, HOME, "", 10).entries()).isEmpty();
         assertThat(files.measure(bob, ROOT).bytes()).isZero();
-        assertThat(files.versions(bob, ROOT)).isEmpty();
+        assertThat(files.versions(bob, ROOT).items()).isEmpty();
         assertThat(home.resolveSibling("bob")).doesNotExist();
         files.createFolder(bob, path("a/b"));
         assertThat(home.resolveSibling("bob/a/b")).isDirectory();
@@ -244,7 +251,7 @@ class AccountFilesTest {
         fixture.snapshot("ada");
         fixture.snapshot("ada");
         FileSource.Snapshot folder =
-                files.versions(ada, path("work")).getFirst().source();
+                files.versions(ada, path("work")).items().getFirst().source();
         write("work/a", "the second");
         files.delete(ada, path("work/sparse"));
         fixture.snapshot("ada");
@@ -252,7 +259,8 @@ class AccountFilesTest {
         assertThat(home.resolve("work/a")).hasContent("the second");
         assertThat(home.resolve("work/sparse")).hasSize(4 << 20);
         assertThat(files.measure(ada, ROOT).bytes()).isLessThan(1 << 20);
-        List<AccountFiles.Version> versions = files.versions(ada, path("work/a"));
+        List<AccountFiles.Version> versions =
+                files.versions(ada, path("work/a")).items();
         assertThat(versions).hasSize(2);
         files.restore(ada, path("work/a"), versions.getLast().source());
         assertThat(home.resolve("work/a")).hasContent("first");
@@ -281,7 +289,7 @@ class AccountFilesTest {
         assertFails(Reason.DENIED, () -> tree(HOME));
         assertFails(Reason.UNAVAILABLE, () -> files.read(successor, path("a"), HOME));
         assertFails(Reason.UNAVAILABLE, () -> files.pack(successor, OutputStream.nullOutputStream()));
-        assertThat(files.versions(successor, path("a"))).isEmpty();
+        assertThat(files.versions(successor, path("a")).items()).isEmpty();
     }
 
     @Test

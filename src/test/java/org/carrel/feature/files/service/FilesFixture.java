@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import org.carrel.base.BytePipe;
 import org.carrel.cluster.Node;
@@ -86,6 +87,10 @@ public final class FilesFixture implements AutoCloseable {
                 },
                 Optional.empty(),
                 NodeFiles.Purpose.TRANSFER));
+    }
+
+    void addAbsentNode(String name) {
+        views.publish(new View(2, Map.of(), Map.of(), List.of(), views.current().others(), Set.of(new NodeName(name))));
     }
 
     public AccountFiles files() {
