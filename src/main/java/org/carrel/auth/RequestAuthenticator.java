@@ -140,6 +140,11 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
     }
 
     @Override
+    public Optional<Principal> refreshed(Principal original) {
+        return userDirectory.find(original.user()).map(account -> account.principal(original.scopes()));
+    }
+
+    @Override
     public Claim claimOf(String token) {
         Optional<Tokens.SigningClient> signing = tokens.findSigned(token);
         if (signing.isEmpty()) return tokens.isSignedRevoked(token) ? new Claim.Ended() : new Claim.Unknown();

@@ -14,25 +14,14 @@ public interface UserDirectory {
         return find(user).map(Account::groups).orElse(Set.of());
     }
 
-    /// Returns a directory that falls back to `next` for users who are not in this directory.
-    default UserDirectory or(UserDirectory next) {
-        UserDirectory first = this;
-        return new UserDirectory() {
-            @Override
-            public Optional<Account> find(Owner user) {
-                return first.find(user).or(() -> next.find(user));
-            }
+    /// Returns the account of a user who has just disappeared, and who may be back in a moment.
+    default Optional<Account> findMissing(Owner user) {
+        return Optional.empty();
+    }
 
-            @Override
-            public Set<String> groupsOf(Owner user) {
-                return first.find(user).map(Account::groups).orElseGet(() -> next.groupsOf(user));
-            }
-
-            @Override
-            public long version() {
-                return first.version() + next.version();
-            }
-        };
+    /// Returns whether a new account must not take this name.
+    default boolean reserves(Owner user) {
+        return find(user).isPresent();
     }
 
     /// Returns a counter that increases whenever a user may have been removed or may have lost permissions. The

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -64,6 +65,11 @@ final class AppsDirectory {
 
     /// @param taken the IDs of apps that are defined elsewhere and take precedence
     List<FoundApp> scan(Set<AppId> taken, SettingsReport.Collector findings) {
+        return scan(taken, new RewrittenFiles(InstantSource.system()), findings);
+    }
+
+    /// @param rewritten knows the apps' settings files from the previous scan
+    List<FoundApp> scan(Set<AppId> taken, RewrittenFiles rewritten, SettingsReport.Collector findings) {
         List<FoundApp> all = new ArrayList<>();
         findings.addFile(directory);
         Map<AppId, Path> claimed = new HashMap<>();
@@ -107,7 +113,7 @@ final class AppsDirectory {
                         where,
                         "this directory is ignored, because the settings file already defines an app named "
                                 + id.get());
-            else all.add(new FoundApp(id.get(), app(id.get(), child, findings)));
+            else all.add(new FoundApp(id.get(), app(id.get(), child, rewritten, findings)));
         }
         return all;
     }
@@ -175,13 +181,28 @@ final class AppsDirectory {
         return FileStamp.of(file).map(FileStamp::toString).orElse("-") + ";";
     }
 
-    private Optional<App> app(AppId id, Path child, SettingsReport.Collector findings) {
+    private Optional<App> app(AppId id, Path child, RewrittenFiles rewritten, SettingsReport.Collector findings) {
         SettingsReport.Collector appFindings = new SettingsReport.Collector();
         Path fragment = child.resolve(APP_SETTINGS_FILE);
         SettingsTree.Fields tree = SettingsTree.Fields.empty(SourcePosition.of(child.toString()));
         if (Files.exists(fragment))
             tree = YamlTreeParser.file(fragment, fragment.toString(), appFindings)
                     .orElse(tree);
+        Optional<App> app = read(id, child, tree, appFindings);
+        SettingsReport report = appFindings.report();
+        findings.addAll(report);
+        // The directory may be a symbolic link. The paths that its settings name are not recorded, because a backup
+        // follows recorded paths, and the app's author could name any path.
+        findings.addFile(child);
+        if (report.hasErrors()) {
+            rewritten.skip(fragment);
+            return Optional.empty();
+        }
+        MissingEnd end = rewritten.complete(fragment, tree, "apps." + id + ".");
+        return end.paths().isEmpty() ? app : read(id, child, end.completed(), new SettingsReport.Collector());
+    }
+
+    private Optional<App> read(AppId id, Path child, SettingsTree.Fields tree, SettingsReport.Collector appFindings) {
         if (tree.get("path").isPresent() && !EngineReader.namesEngine(tree))
             appFindings.error(
                     new SectionReader(tree, "", appFindings).keyPosition("path"),
@@ -193,12 +214,7 @@ final class AppsDirectory {
         Optional<App> app = appFindings.hasErrors()
                 ? Optional.empty()
                 : reader.read(id, new SectionReader(tree, "", appFindings), path, given);
-        SettingsReport report = appFindings.report();
-        findings.addAll(report);
-        // The directory may be a symbolic link. The paths that its settings name are not recorded, because a backup
-        // follows recorded paths, and the app's author could name any path.
-        findings.addFile(child);
-        return report.hasErrors() ? Optional.empty() : app;
+        return app.filter(_ -> !appFindings.hasErrors());
     }
 
     private List<Path> children(SettingsReport.Collector findings) {

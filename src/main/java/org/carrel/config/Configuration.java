@@ -142,6 +142,11 @@ public record Configuration(
         return result(read(readFile(findings), allowsMissingKey, findings), findings);
     }
 
+    /// Loads the settings as if the file had this content.
+    Loaded load(SettingsTree.Fields own, SettingsReport.Collector findings) {
+        return result(read(own, false, findings), findings);
+    }
+
     /// Loads the settings with the local settings that the process started with.
     Loaded loadWithStartupFile() {
         SettingsReport.Collector findings = new SettingsReport.Collector();

@@ -32,6 +32,7 @@ import org.carrel.base.file.FileTimeouts;
 import org.carrel.base.file.watch.FileWatch;
 import org.carrel.base.file.watch.WatchedPaths;
 import org.carrel.base.yaml.SettingsReport;
+import org.carrel.base.yaml.SettingsTree;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.config.catalog.LiveBranding;
@@ -78,6 +79,12 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     private final FileTimeouts files = new FileTimeouts();
     private final FileWatch fileWatch = new FileWatch(this::selectFiles);
     private final Thread watcher;
+    private final RewrittenFiles rewritten;
+
+    /// The apps that are no longer offered, although the missing end of the settings file still defines them.
+    private Set<AppId> removedApps = Set.of();
+
+    private volatile OutdatedSettings outdated = OutdatedSettings.NONE;
     private final List<Runnable> reloadListeners = new CopyOnWriteArrayList<>();
     private volatile State state;
     private volatile Inputs inputs = new Inputs(Set.of(), true);
@@ -131,6 +138,12 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         this.nextConfiguration = configuration;
         this.problemCheck = problemCheck;
         this.time = time;
+        this.rewritten = new RewrittenFiles(time);
+        if (readsOwnFile())
+            rewritten.complete(
+                    configuration.path(),
+                    configuration.startupFile().orElseGet(() -> configuration.readFile(new SettingsReport.Collector())),
+                    "");
         this.state = withDirectory(settings, Map.of(), Optional.empty(), new SettingsReport.Collector());
         this.watcher = Thread.ofPlatform().daemon().name("catalogue").unstarted(this::watch);
     }
@@ -177,7 +190,9 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public List<MachineApp> machines() {
-        return state.catalog().machines();
+        return state.catalog().machines().stream()
+                .map(app -> app.withAudience(outdated.restrict(app.id(), app.audience())))
+                .toList();
     }
 
     @Override
@@ -261,6 +276,18 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         awaitReload();
     }
 
+    /// Returns the settings on which this node must not base a decision, because it lags behind a revision.
+    public OutdatedSettings outdated() {
+        return outdated;
+    }
+
+    /// Closes the affected apps to everybody but administrators, or opens them again.
+    public void setOutdated(OutdatedSettings settings) throws IOException, InterruptedException {
+        if (settings.equals(outdated)) return;
+        outdated = settings;
+        awaitReload();
+    }
+
     private void awaitReload() throws IOException, InterruptedException {
         try {
             reload();
@@ -293,10 +320,11 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     /// Waits for a possible change or a reload request, and then reloads if necessary.
     /// @return the fingerprint of the files that were last read
     private String check(String seen) throws InterruptedException {
+        if (rewritten.isWaiting()) fileWatch.resumePolling();
         if (reloadRequests.isEmpty()) fileWatch.awaitPoll(POLL_INTERVAL);
         CompletableFuture<SettingsReport> request = reloadRequests.poll();
         String now = fingerprint();
-        if (request == null && now.equals(seen)) return seen;
+        if (request == null && now.equals(seen) && !rewritten.needsReload()) return seen;
         // A difference can also come from a temporary read error, whose end causes no event.
         if (!seen.isEmpty() && !now.equals(seen)) fileWatch.resumePolling();
         if (request == null) now = awaitStableFingerprint(now);
@@ -341,7 +369,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         State before = state;
         SettingsReport.Collector fileFindings = new SettingsReport.Collector();
         SettingsReport.Collector directoryFindings = new SettingsReport.Collector();
-        Loaded loaded = configuration.load(false, fileFindings);
+        if (isSwitch) removedApps = Set.of();
+        Loaded loaded = readsOwnFile() ? loadOwnFile(fileFindings) : configuration.load(false, fileFindings);
         Settings settings = switch (loaded) {
             case Loaded.Usable usable -> usable.settings();
             case Loaded.Unusable unusable ->
@@ -369,6 +398,32 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         return next.problem().orElse(loaded.report());
     }
 
+    private boolean readsOwnFile() {
+        return configuration.revision().isEmpty() && configuration.fixed().isEmpty();
+    }
+
+    /// Loads a file that may still be being written (docs/adr/0094).
+    private Loaded loadOwnFile(SettingsReport.Collector findings) {
+        SettingsTree.Fields content = configuration.readFile(findings);
+        Loaded loaded = configuration.load(content, findings);
+        if (loaded instanceof Loaded.Unusable) {
+            rewritten.skip(configuration.path());
+            return loaded;
+        }
+        MissingEnd end = rewritten.complete(configuration.path(), content, "");
+        // Users' sessions outlive their app, but Carrel stops the replicas of a service and warm sessions.
+        Stream<AppId> removable = state.apps().stream()
+                .filter(app -> app.service().isEmpty() && app.launching().warm().isEmpty())
+                .map(App::id);
+        removedApps = Stream.concat(
+                        removedApps.stream().filter(end::contains), removable.filter(end::looksLikeRemovalOf))
+                .collect(Collectors.toSet());
+        if (end.paths().isEmpty()) return loaded;
+        Loaded completed = configuration.load(end.completed(), new SettingsReport.Collector());
+        return new Loaded.Usable(
+                completed instanceof Loaded.Usable usable ? usable.settings() : state.settings(), loaded.report());
+    }
+
     /// Adds the apps of the apps directory. If an app's directory now has errors, the app's previous definition is
     /// kept.
     private State withDirectory(
@@ -380,15 +435,19 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         settings.catalog().apps().forEach(app -> taken.add(app.id()));
         settings.catalog().machines().forEach(app -> taken.add(app.id()));
         Map<AppId, App> directoryApps = new HashMap<>();
-        for (var found : new AppsDirectory(settings, configuration).scan(taken, findings))
+        for (var found : new AppsDirectory(settings, configuration).scan(taken, rewritten, findings))
             found.app()
                     .or(() -> Optional.ofNullable(before.get(found.id())))
                     .ifPresent(app -> directoryApps.put(found.id(), app));
+        rewritten.finishReload();
         List<App> apps = new ArrayList<>(settings.catalog().apps());
+        apps.removeIf(app -> removedApps.contains(app.id()));
         directoryApps.values().stream()
                 .sorted((a, b) -> a.id().compareTo(b.id()))
                 .limit(Math.max(0, SettingsReader.MAX_APPS - apps.size()))
                 .forEach(apps::add);
+        if (!outdated.equals(OutdatedSettings.NONE))
+            apps.replaceAll(app -> app.withAudience(outdated.restrict(app.id(), app.audience())));
         Map<AppId, App> byId = apps.stream().collect(Collectors.toMap(App::id, app -> app, (first, _) -> first));
         SettingsReport report = fileFindings.orElse(SettingsReport.CLEAN).plus(findings.report());
         return new State(

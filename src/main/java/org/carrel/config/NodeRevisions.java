@@ -140,6 +140,20 @@ public final class NodeRevisions implements AlertSource {
         state = next;
     }
 
+    /// Returns the settings of a revision that arrived after the start. A right that they take away must end at once,
+    /// even if its setting otherwise needs a restart.
+    public Optional<Settings> appliedSinceStart() {
+        return active().map(Revision::id).equals(started.revision().map(Revision::id))
+                ? Optional.empty()
+                : Optional.of(catalog.settings());
+    }
+
+    /// Returns the shared settings with which this node runs.
+    public SharedSettings sharedSettings() {
+        return active().map(Revision::settings)
+                .orElseGet(() -> new OwnSettings(started).share(isGateway, new SettingsReport.Collector()));
+    }
+
     /// Returns the changed settings that take effect only when this node restarts.
     public List<String> restartKeys() {
         Optional<SharedSettings> now = active().map(Revision::settings);

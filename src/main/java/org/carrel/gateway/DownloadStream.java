@@ -20,6 +20,7 @@ final class DownloadStream extends OutputStream {
     private final GatewayClient client;
     private final EventStream.Responder exchange;
     private final Answer.Download download;
+    private final AccessRecheck access;
     private final boolean chunked;
     private final Semaphore nextPiece = new Semaphore(1);
     private volatile boolean stopped;
@@ -27,7 +28,13 @@ final class DownloadStream extends OutputStream {
     /// Whether the writer must wait for the client. Only the event loop uses this field.
     private boolean paused;
 
-    DownloadStream(GatewayClient client, EventStream.Responder exchange, Answer.Download download, boolean http11) {
+    DownloadStream(
+            GatewayClient client,
+            EventStream.Responder exchange,
+            Answer.Download download,
+            AccessRecheck access,
+            boolean http11) {
+        this.access = access;
         this.client = client;
         this.exchange = exchange;
         this.download = download;
@@ -67,6 +74,7 @@ final class DownloadStream extends OutputStream {
         for (int at = offset; at < offset + length; at += PIECE_BYTES) {
             byte[] piece = Arrays.copyOfRange(bytes, at, Math.min(at + PIECE_BYTES, offset + length));
             awaitClient();
+            access.requireIfDue();
             onLoop(() -> writePiece(piece));
         }
     }
@@ -129,6 +137,6 @@ final class DownloadStream extends OutputStream {
     }
 
     boolean isStopped() {
-        return stopped;
+        return stopped || access.isRevoked();
     }
 }

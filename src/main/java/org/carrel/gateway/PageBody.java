@@ -8,15 +8,18 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.carrel.base.BulkInputStream;
 import org.carrel.base.http.BodyTooLargeException;
+import org.carrel.base.json.Json;
 
 /// The request body for a page handler. An event loop adds the bytes, and a virtual thread reads them. Reading from the
 /// client pauses when about 64 KiB are buffered.
 final class PageBody extends BulkInputStream {
-    private static final int MAX_BUFFERED_BYTES = 64 * 1024;
+    /// A JSON body never fills the buffer, so [#awaitBuffered] sees its end.
+    private static final int MAX_BUFFERED_BYTES = Json.MAX_REQUEST_BYTES + 1;
 
     private final long contentLength;
     private final long timeoutNanos;
     private final Runnable onDrained;
+    private final AccessRecheck access;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Deque<byte[]> parts = new ArrayDeque<>();
@@ -29,7 +32,8 @@ final class PageBody extends BulkInputStream {
 
     /// @param contentLength the Content-Length, if the client sent one
     /// @param onDrained called when a full buffer has space again
-    PageBody(long contentLength, long timeoutNanos, Runnable onDrained) {
+    PageBody(long contentLength, long timeoutNanos, AccessRecheck access, Runnable onDrained) {
+        this.access = access;
         this.contentLength = contentLength;
         this.timeoutNanos = timeoutNanos;
         this.onDrained = onDrained;
@@ -83,11 +87,29 @@ final class PageBody extends BulkInputStream {
     @Override
     public int read(byte[] into, int at, int length) throws IOException {
         if (length == 0) return 0;
+        int count = take(into, at, length);
+        if (count < 0) access.require();
+        else access.requireIfDue();
+        return count;
+    }
+
+    /// Waits until the body has ended or fills the buffer.
+    void awaitBuffered() throws IOException {
+        lock.lock();
+        try {
+            while (!ended && hasCapacity()) awaitMoreThan(parts.size());
+        } finally {
+            lock.unlock();
+        }
+        access.require();
+    }
+
+    private int take(byte[] into, int at, int length) throws IOException {
         boolean roomAgain;
         int copied;
         lock.lock();
         try {
-            await();
+            awaitMoreThan(0);
             if (parts.isEmpty()) return -1;
             boolean wasFull = buffered >= MAX_BUFFERED_BYTES;
             copied = copy(into, at, length);
@@ -99,9 +121,9 @@ final class PageBody extends BulkInputStream {
         return copied;
     }
 
-    private void await() throws IOException {
+    private void awaitMoreThan(int partCount) throws IOException {
         long left = timeoutNanos;
-        while (parts.isEmpty() && !ended) {
+        while (parts.size() == partCount && !ended) {
             if (broken) throw new IncompleteBodyException("the client disconnected while sending the request body");
             if (left <= 0)
                 throw new IncompleteBodyException("timed out waiting for the client to send the request body");

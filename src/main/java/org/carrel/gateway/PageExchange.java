@@ -2,6 +2,7 @@ package org.carrel.gateway;
 
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
@@ -25,6 +26,7 @@ final class PageExchange implements Exchange, EventStream.Responder {
     private final ReceivedHead head;
     private final Identity identity;
     private final PageBody body;
+    private final AccessRecheck access = new AccessRecheck();
     private final boolean isHead;
     private final boolean http11;
     private final AtomicBoolean waitsForContinue;
@@ -44,8 +46,10 @@ final class PageExchange implements Exchange, EventStream.Responder {
         this.body = new PageBody(
                 request.contentLength(),
                 parts.limits.timeouts().body().toNanos(),
+                access,
                 () -> client.loop().run(client::resume));
         if (!request.hasBody()) body.end();
+        if (identity instanceof Identity.Known known) access.add(known.credentialStatus()::isValid);
     }
 
     static void start(GatewayClient client, RawRequest request, RoutingDecision.Page page) {
@@ -60,6 +64,7 @@ final class PageExchange implements Exchange, EventStream.Responder {
         PageRequest pageRequest = new PageRequest(
                 page.head(),
                 page.identity(),
+                exchange.access,
                 exchange.body,
                 parts.limits.sizes().pageBodyBytes(),
                 exchange::sendContinue);
@@ -71,7 +76,7 @@ final class PageExchange implements Exchange, EventStream.Responder {
     private void runHandler(PageRequest pageRequest, Handler handler) {
         Answer answer;
         try {
-            answer = handler.answer(pageRequest);
+            answer = answerUnlessRevoked(pageRequest, handler);
             // A download keeps its slot, so that the limit on pages also limits the memory for downloads.
             if (answer instanceof Answer.Download file) send(file);
         } catch (BodyTooLargeException tooLarge) {
@@ -101,8 +106,19 @@ final class PageExchange implements Exchange, EventStream.Responder {
         }
     }
 
+    /// A handler would report the failed read as a problem with its storage or with the uploaded file.
+    private Answer answerUnlessRevoked(PageRequest request, Handler handler) throws IOException, InterruptedException {
+        try {
+            Answer answer = handler.answer(request);
+            if (!access.isRevoked() || !(answer instanceof Answer.Whole)) return answer;
+        } catch (IOException | UncheckedIOException failed) {
+            if (!access.isRevoked()) throw failed;
+        }
+        return Answer.text(403, "403: your permissions changed while the request was in progress\n");
+    }
+
     private void send(Answer.Download file) {
-        DownloadStream sending = new DownloadStream(client, this, file, http11);
+        DownloadStream sending = new DownloadStream(client, this, file, access, http11);
         download = sending;
         if (over || signedOut) sending.stop();
         try {
@@ -209,7 +225,8 @@ final class PageExchange implements Exchange, EventStream.Responder {
         if (open != null) open.stop();
     }
 
-    /// Ends an event stream or a download if the user's credential is no longer valid. Other responses may finish.
+    /// Ends an event stream or a download if the user's credential is no longer valid. This also reaches a
+    /// response that sends nothing, for which `AccessRecheck` does not run.
     @Override
     public void recheck() {
         if (!(identity instanceof Identity.Known known)

@@ -1,7 +1,9 @@
 package org.carrel.gateway;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.BodyTooLargeException;
 import org.carrel.base.http.Request;
@@ -11,7 +13,13 @@ import org.carrel.domain.user.Principal;
 /// The request that a page handler receives.
 /// @param defaultMaxBytes the maximum body size, unless the handler sets another limit
 /// @param onBodyOpened called when the handler opens the body, because the client may be waiting for `100 Continue`
-record PageRequest(RequestHead head, Identity identity, PageBody content, long defaultMaxBytes, Runnable onBodyOpened)
+record PageRequest(
+        RequestHead head,
+        Identity identity,
+        AccessRecheck access,
+        PageBody content,
+        long defaultMaxBytes,
+        Runnable onBodyOpened)
         implements Request {
     @Override
     public Optional<Principal> principal() {
@@ -33,5 +41,16 @@ record PageRequest(RequestHead head, Identity identity, PageBody content, long d
         content.limit(maxBytes);
         onBodyOpened.run();
         return content;
+    }
+
+    @Override
+    public void awaitBody() throws IOException {
+        body();
+        content.awaitBuffered();
+    }
+
+    @Override
+    public void recheckWith(BooleanSupplier isAllowed) {
+        access.add(isAllowed);
     }
 }

@@ -8,6 +8,7 @@ import org.carrel.auth.AuthCookies;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.cluster.transport.EarlyResponse;
 import org.carrel.cluster.transport.StreamRefusedException;
+import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Visitor;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.KnownField;
@@ -86,6 +87,7 @@ final class ProxyExchange
     private boolean mayCloseUnannounced;
     private boolean finished;
     private boolean longLived;
+    private boolean wasRefusedAtLastTick;
     private long lastActivityNanos;
 
     private ProxyExchange(
@@ -432,6 +434,13 @@ final class ProxyExchange
     public void tick(long now) {
         GatewayLimits.Timeouts timeouts = loop.parts.limits.timeouts();
         if (now - startNanos > LONG_LIVED_NANOS) markLongLived();
+        // Wait for a second tick, because the lease of a stopping session can end before the view shows the stop.
+        boolean isRefused = !lease.stillAllowed() && !isSessionStopping();
+        if (isRefused && wasRefusedAtLastTick) {
+            failWithoutRetry(new Verdict.Absent());
+            return;
+        }
+        wasRefusedAtLastTick = isRefused;
         if (upstream != null) upstream.tick(now);
         boolean waitsForClient = !client.isWritable() || !requestEnded && wantsBody();
         if (waitsForClient) lastActivityNanos = now;
@@ -442,6 +451,15 @@ final class ProxyExchange
             upstreamFailed(new ProxyFailure.NotResponding(true, detail), detail);
             if (unresponsive != null) unresponsive.close();
         }
+    }
+
+    private boolean isSessionStopping() {
+        return loop.parts
+                .views
+                .current()
+                .session(held.key.session())
+                .filter(it -> !(it.state() instanceof SessionState.Ready))
+                .isPresent();
     }
 
     /// Ends the request if access was revoked. A session that is stopping may still finish short responses.

@@ -27,6 +27,7 @@ import org.carrel.gateway.tls.ListenerCertificate;
 import org.carrel.launch.engine.EngineLauncher;
 import org.carrel.server.health.SettingsMismatchAlerts;
 import org.carrel.server.metrics.TrafficGauges;
+import org.carrel.server.users.GatewayUsers;
 import org.carrel.session.UsedTime;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.PathModeRule;
@@ -86,6 +87,7 @@ public final class Server implements AutoCloseable {
             revisionFailure = node.revisions.startFailure();
             NodeProtocol protocol = new NodeProtocol();
             SettingsMismatchAlerts.addTo(protocol);
+            GatewayUsers.addTo(protocol);
             node.extensions.provide(SettingsMismatchAlerts.Summaries.class, node.revisions::summarize);
             List<Feature.Startup> startups = new ArrayList<>();
             for (Feature feature : features) {
@@ -103,6 +105,7 @@ public final class Server implements AutoCloseable {
             cluster = closer.add(ClusterServices.open(node, sessions, protocol, peerSocket));
             sessions.placementHandler.enableQuotaServer(cluster.views, node.apps.configured);
             node.users.connect(node, cluster);
+            node.users.monitorSessions(node, cluster, agent());
             if (settings.node().roles().contains(Role.GATEWAY))
                 node.extensions.provide(
                         AlertSource.class,

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.auth.Account;
@@ -13,11 +14,11 @@ import org.carrel.auth.OidcProviders;
 import org.carrel.auth.PasswordProvider;
 import org.carrel.auth.ProviderSignIn;
 import org.carrel.auth.SubjectLookup;
-import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.FileAuthenticator;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.header.HeaderProviders;
 import org.carrel.auth.identity.UserStatuses;
+import org.carrel.auth.registry.CombinedUsers;
 import org.carrel.auth.registry.ProviderEnrolments;
 import org.carrel.auth.registry.ProviderUserMonitor;
 import org.carrel.auth.registry.RemoteUserNames;
@@ -25,38 +26,48 @@ import org.carrel.auth.registry.UserRegistry;
 import org.carrel.auth.registry.UserService;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
+import org.carrel.base.OnDemandLoop;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.legacy.LegacyCredentials;
 import org.carrel.cluster.legacy.LegacyUids;
 import org.carrel.cluster.legacy.LegacyUsers;
+import org.carrel.cluster.membership.Gateways;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.view.Views;
 import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
 import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.UserId;
 import org.carrel.server.health.UsersFileMismatchAlerts;
 import org.carrel.server.host.StateDirectory;
+import org.carrel.server.users.GatewayUsers;
 import org.carrel.server.users.ProviderLookupAssignment;
+import org.carrel.server.users.RemoteUserStatuses;
 import org.carrel.server.users.RemoteUsersFiles;
 import org.carrel.server.users.SessionTokenRefresher;
+import org.carrel.server.users.SessionUserMonitor;
 import org.carrel.server.users.TokenProviders;
 
 /// Opens the users file, the user registry, the identity providers and authentication.
 public final class UserServices {
     public final UsersFile file;
     public final UserRegistry registry;
-    /// Looks up users in the users file first, and then in the registry.
-    public final UserDirectory directory;
+
+    public final CombinedUsers directory;
     public final UserStatuses statuses;
     public final UserService administration;
     public final Auth auth;
     final ProviderSignIn providers;
     final TokenProviders tokenProviders;
     private final ProviderEnrolments enrolments;
+    private final RemoteUserStatuses remoteStatuses = new RemoteUserStatuses();
+    private final BooleanSupplier isGateway;
+    private volatile Runnable askGateways = () -> {};
     private final List<PasswordProvider> passwordProviders;
     /// Checks whether a user name is taken on other nodes. Until this node is connected to its cluster, the result
     /// is always `Unknown`.
@@ -75,21 +86,16 @@ public final class UserServices {
         otherNodes =
                 _ -> new RemoteUserNames.Availability.Unknown(settings.node().name());
         RemoteUserNames namesOnOtherNodes = name -> otherNodes.check(name);
-        file = closer.add(UsersFile.open(settings.signIn().usersFile()));
+        file = closer.add(UsersFile.open(settings.signIn().usersFile(), time));
+        isGateway = store::isGateway;
         registry = new UserRegistry(store, time);
 
         legacy.add(new LegacyUsers(store, registry));
         registry.follow(file);
         legacy.add(new LegacyUids(registry));
-        directory = file.or(registry);
-        statuses = new UserStatuses(registry, this::statusOf, directory::version);
-        enrolments = new ProviderEnrolments(
-                registry,
-                file,
-                namesOnOtherNodes,
-                settings.signIn().providers().stream()
-                        .collect(Collectors.toMap(ProviderSettings::id, ProviderSettings::groups)),
-                time);
+        directory = new CombinedUsers(file, registry);
+        statuses = new UserStatuses(registry, this::statusOf, () -> directory.version() + remoteStatuses.version());
+        enrolments = new ProviderEnrolments(registry, file, namesOnOtherNodes, groupMappings(settings), time);
         passwordProviders = unopened.open(settings.signIn().providers(), time);
         HeaderProviders proxies = new HeaderProviders(settings.signIn().providers());
         administration = new UserService(
@@ -107,7 +113,10 @@ public final class UserServices {
                 new Auth.SignInMethods(
                         Stream.concat(
                                         Stream.of(new FileAuthenticator(
-                                                file, registry::passwordEntry, administration::mustSignInAtProvider)),
+                                                file,
+                                                registry::passwordEntry,
+                                                directory,
+                                                administration::mustSignInAtProvider)),
                                         passwordProviders.stream())
                                 .toList(),
                         enrolments,
@@ -127,6 +136,10 @@ public final class UserServices {
     /// providers.
     void connect(NodeContext node, ClusterServices cluster) {
         otherNodes = new RemoteUsersFiles(cluster.views, cluster.nodes, node.time);
+        node.apps.configured.onReload(() -> enrolments.revise(
+                node.apps.configured.outdated().covers("sign-in.providers")
+                        ? Map.of()
+                        : groupMappings(node.revisions.appliedSinceStart().orElse(node.settings))));
         Map<ProviderId, SubjectLookup> lookups = providers.lookups();
         passwordProviders.forEach(it -> lookups.put(it.id(), it));
         ProviderLookupAssignment duty = new ProviderLookupAssignment(
@@ -146,6 +159,18 @@ public final class UserServices {
             node.extensions.provide(AlertSource.class, alerts);
     }
 
+    /// Starts checking that a gateway still knows the users of this node's sessions.
+    void monitorSessions(NodeContext node, ClusterServices cluster, Views sessions) {
+        node.extensions.provide(GatewayUsers.class, GatewayUsers.local(directory, file));
+        Gateways gateways = new Gateways(node.settings.node().name(), cluster::isGateway, cluster.views);
+        OnDemandLoop loop = node.closer.add(new OnDemandLoop(
+                "session-users",
+                UsersFile.POLL_INTERVAL,
+                new SessionUserMonitor(sessions, this::isInDoubt, gateways, cluster.nodes, remoteStatuses, node.time)));
+        askGateways = loop::request;
+        file.onChange(askGateways);
+    }
+
     /// Returns all users who can sign in on this node, sorted by name.
     public List<Principal> all() {
         return administration.principals(file.accounts());
@@ -155,14 +180,22 @@ public final class UserServices {
         return directory.find(name).isPresent();
     }
 
-    /// Returns the user's status. `UserDirectory` omits disabled users, so this method looks for them in the user
-    /// registry.
     private UserStatus statusOf(UserId name) {
-        Optional<Account> account = directory.find(name);
-        if (account.isPresent()) return new UserStatus.Active(account.get().groups());
-        // The user may be in the users file of other nodes only.
-        boolean isRegistered =
-                registry.user(name).isPresent() && !registry.historyOf(name).belongsToUsersFile();
-        return isRegistered ? new UserStatus.Disabled() : new UserStatus.Unknown();
+        UserStatus local = directory.statusOf(name);
+        if (!isInDoubt(name)) return local;
+        askGateways.run();
+        return remoteStatuses.of(name, local);
+    }
+
+    /// The users file of a node that is only an agent proves nothing, because nobody signs in with it.
+    private boolean isInDoubt(UserId name) {
+        return !Account.isReserved(name)
+                && !directory.isRegistered(name)
+                && !(isGateway.getAsBoolean() && file.find(name).isPresent());
+    }
+
+    private static Map<ProviderId, GroupMapping> groupMappings(Settings settings) {
+        return settings.signIn().providers().stream()
+                .collect(Collectors.toMap(ProviderSettings::id, ProviderSettings::groups));
     }
 }

@@ -15,11 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.carrel.base.audit.Audit;
+import org.carrel.base.file.Rewrites;
 import org.carrel.base.file.watch.FileWatch;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.config.catalog.AppCatalog.Logo;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.FrameworkHints;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.Await;
@@ -345,5 +347,109 @@ class LiveAppCatalogTest {
                 .containsExactly(new FrameworkHints(Optional.of("voila"), Optional.of("b.ipynb")));
         assertThat(catalog.lastProblem().orElseThrow().pretty())
                 .contains("framework must be one of", "entrypoint can only be used");
+    }
+
+    private static final String COMPLETE = """
+            apps:
+              tool:
+                kind: web
+              payroll:
+                kind: web
+                idle: 1h30m
+                groups:
+                  - hr-office
+            groups:
+              adas:
+                idle: never
+            """;
+
+    private static Optional<Audience> audience(LiveAppCatalog catalog, String app) {
+        return catalog.definition(new AppId(app)).map(App::audience);
+    }
+
+    private void rewrite(LiveAppCatalog catalog, String text) throws InterruptedException {
+        fixture().file(text);
+        catalog.reload();
+    }
+
+    @Test
+    void a_file_that_is_cut_at_any_character_changes_nothing_for_30_seconds() throws Exception {
+        fixture().file(COMPLETE);
+        LiveAppCatalog catalog = open();
+        Settings.Catalog before = catalog.settings().catalog();
+        for (int length = 0; length < COMPLETE.length(); length++) {
+            rewrite(catalog, COMPLETE.substring(0, length));
+            now = now.plusSeconds(30);
+            catalog.reload();
+            assertThat(catalog.settings().catalog())
+                    .as(COMPLETE.substring(0, length))
+                    .isEqualTo(before);
+            assertThat(ids(catalog)).containsExactly("tool", "payroll");
+            rewrite(catalog, COMPLETE);
+        }
+    }
+
+    @Test
+    void deleted_last_lines_take_effect_later_and_other_edits_at_once() throws Exception {
+        fixture().file(COMPLETE);
+        LiveAppCatalog catalog = open();
+        rewrite(catalog, COMPLETE.substring(0, COMPLETE.indexOf("    groups")).replace("tool", "renamed"));
+        assertThat(ids(catalog)).containsExactly("renamed", "payroll");
+        assertThat(audience(catalog, "payroll").orElseThrow().groups()).containsExactly("hr-office");
+        now = now.plus(Rewrites.TIMEOUT);
+        Await.until(
+                "the deletion applies",
+                () -> audience(catalog, "payroll").orElseThrow().isEverybody());
+    }
+
+    @Test
+    void removing_the_last_group_or_the_last_app_takes_effect_at_once() throws Exception {
+        String apps = COMPLETE.substring(0, COMPLETE.indexOf("\ngroups") + 1);
+        fixture().file(apps + "      - staff\n");
+        addShinyApp("payroll");
+        LiveAppCatalog catalog = open();
+        rewrite(catalog, apps);
+        assertThat(audience(catalog, "payroll").orElseThrow().groups()).containsExactly("hr-office");
+        rewrite(catalog, apps.substring(0, apps.indexOf("  payroll")));
+        assertThat(ids(catalog))
+                .as("the directory does not become an open app yet")
+                .containsExactly("tool");
+        rewrite(catalog, "");
+        assertThat(ids(catalog)).containsExactly("tool");
+    }
+
+    @Test
+    void a_new_app_in_which_the_file_is_cut_is_not_offered() throws Exception {
+        fixture().file(COMPLETE);
+        LiveAppCatalog catalog = open();
+        rewrite(catalog, COMPLETE.substring(0, COMPLETE.indexOf("  payroll")) + "  grades:\n    kind: web\n");
+        assertThat(ids(catalog)).containsExactly("tool", "payroll");
+    }
+
+    @Test
+    void an_app_directory_keeps_its_audience_while_its_settings_are_rewritten() throws Exception {
+        Path fragment = directory.resolve("apps/geyser/carrel.yaml");
+        fixture().file("log: plain").file(fragment, "title: Geyser\ngroups: [hr]\n");
+        addShinyApp("geyser");
+        LiveAppCatalog catalog = open();
+        for (String text : List.of("", "title: Geyser\n", "title: Geyser\ngroups:")) {
+            fixture().file(fragment, text);
+            catalog.reload();
+            assertThat(audience(catalog, "geyser").orElseThrow().groups()).containsExactly("hr");
+        }
+    }
+
+    @Test
+    void outdated_settings_close_only_the_affected_apps() throws Exception {
+        fixture().file(COMPLETE);
+        LiveAppCatalog catalog = open();
+        catalog.setOutdated(new OutdatedSettings(Set.of("apps.payroll.groups", "apps.toolbox.kind", "portal.name")));
+        assertThat(audience(catalog, "payroll").map(it -> it.including(Set.of(new UserId("student")))))
+                .contains(Audience.UNDECIDED);
+        assertThat(audience(catalog, "tool")).contains(Audience.EVERYBODY);
+        catalog.setOutdated(OutdatedSettings.ALL);
+        assertThat(audience(catalog, "tool")).contains(Audience.UNDECIDED);
+        catalog.setOutdated(OutdatedSettings.NONE);
+        assertThat(audience(catalog, "payroll").orElseThrow().groups()).containsExactly("hr-office");
     }
 }

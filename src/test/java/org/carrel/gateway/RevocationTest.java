@@ -8,8 +8,10 @@ import static org.carrel.gateway.support.GatewayFixture.BEN_SESSION;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
 import org.carrel.domain.session.SessionId;
@@ -168,6 +170,59 @@ class RevocationTest {
                 assertThat(underWay.readToEnd()).isEmpty();
                 assertThat(Backend.head(waited.in())).startsWith("HTTP/1.1 401 ");
             }
+        } finally {
+            never.countDown();
+        }
+    }
+
+    @Test
+    void an_upload_fails_if_its_user_signs_out_before_its_end() throws Exception {
+        CountDownLatch started = new CountDownLatch(1);
+        stage.withPortal(request -> {
+            started.countDown();
+            return Answer.of(200, "text/plain", request.body().readAllBytes());
+        });
+        try (RawClient client = stage.client()) {
+            client.send("POST /file HTTP/1.1\r\nHost: " + stage.portal()
+                    + "\r\nCookie: carrel_user=ada\r\nContent-Length: 4\r\n\r\n");
+            assertThat(started.await(10, TimeUnit.SECONDS)).isTrue();
+            stage.signOut("ada");
+            client.send("late");
+            assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 403 ");
+        }
+    }
+
+    @Test
+    void a_download_ends_when_its_handler_would_no_longer_allow_it() throws Exception {
+        AtomicBoolean isAllowed = new AtomicBoolean(true);
+        stage.withPortal(request -> {
+            request.recheckWith(isAllowed::get);
+            return new Answer.Download("endless", OptionalLong.empty(), out -> {
+                while (true) out.write(new byte[1024]);
+            });
+        });
+        try (RawClient client = stage.client()) {
+            client.send("GET /file HTTP/1.1\r\nHost: " + stage.portal() + "\r\n\r\n");
+            assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 200 ");
+            isAllowed.set(false);
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+            while (client.in().readNBytes(1 << 20).length > 0)
+                assertThat(deadline - System.nanoTime()).isPositive();
+        }
+    }
+
+    @Test
+    void a_recent_request_to_a_session_ends_with_its_lease() throws Exception {
+        CountDownLatch never = new CountDownLatch(1);
+        try (Backend backend = new Backend((_, _, _) -> {
+                    awaitQuietly(never);
+                    return false;
+                });
+                RawClient client = stage.with(ADA_SESSION, "ada", backend).client()) {
+            client.send(request(stage, ADA_SESSION, "ada", "GET /export", ""));
+            Await.until(() -> backend.openConnections() == 1);
+            stage.end(ADA_SESSION);
+            assertThat(Backend.head(client.in())).startsWith("HTTP/1.1 404 ");
         } finally {
             never.countDown();
         }

@@ -21,6 +21,7 @@ import org.carrel.auth.ProxyClaims;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.auth.registry.CombinedUsers;
 import org.carrel.auth.registry.RemoteUserNames;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.auth.registry.UserService;
@@ -69,7 +70,7 @@ public final class AuthNode {
                 store,
                 registry,
                 Optional.of(new byte[32]),
-                file.or(registry),
+                new CombinedUsers(file, registry),
                 new Auth.SignInMethods(List.of(), Enrolments.NONE, ProxyClaims.NONE),
                 clock,
                 Audit.NONE);

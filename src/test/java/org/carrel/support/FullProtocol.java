@@ -3,6 +3,7 @@ package org.carrel.support;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.main.Features;
 import org.carrel.server.health.SettingsMismatchAlerts;
+import org.carrel.server.users.GatewayUsers;
 
 /// The calls between nodes of a Carrel that has all features.
 public final class FullProtocol {
@@ -10,6 +11,7 @@ public final class FullProtocol {
 
     static {
         SettingsMismatchAlerts.addTo(PROTOCOL);
+        GatewayUsers.addTo(PROTOCOL);
         Features.ALL.forEach(feature -> feature.addCalls(PROTOCOL));
     }
 

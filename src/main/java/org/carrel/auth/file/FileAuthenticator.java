@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32;
 import org.carrel.auth.Account;
 import org.carrel.auth.Authenticator;
+import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.UsersFileContent.Entry;
 import org.carrel.base.RandomBytes;
 import org.carrel.domain.user.UserId;
@@ -30,6 +31,7 @@ public final class FileAuthenticator implements Authenticator {
 
     private final UsersFile usersFile;
     private final Function<UserId, Optional<Entry>> fallback;
+    private final UserDirectory directory;
     private final Predicate<UserId> confirmsOnly;
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS, true);
     private final byte[] salt = RandomBytes.next(16);
@@ -39,10 +41,15 @@ public final class FileAuthenticator implements Authenticator {
 
     /// @param fallback looks up users who are not in the users file. They have no authenticator of their own,
     ///     because its additional hash check would take time and reveal that they exist
+    /// @param directory decides whether a user may sign in, and with which groups
     /// @param confirmsOnly selects the fallback users whose password is valid for re-authentication but not for
     ///     signing in
     public FileAuthenticator(
-            UsersFile usersFile, Function<UserId, Optional<Entry>> fallback, Predicate<UserId> confirmsOnly) {
+            UsersFile usersFile,
+            Function<UserId, Optional<Entry>> fallback,
+            UserDirectory directory,
+            Predicate<UserId> confirmsOnly) {
+        this.directory = directory;
         this.confirmsOnly = confirmsOnly;
         this.usersFile = usersFile;
         this.fallback = fallback;
@@ -59,9 +66,12 @@ public final class FileAuthenticator implements Authenticator {
                 credentials.user().flatMap(it -> usersFile.entry(it).or(() -> fallback.apply(it)));
         PasswordHash hash = entry.map(Entry::hash).orElseGet(() -> decoy(credentials.name()));
         boolean matches = check(hash, credentials.password());
-        if (entry.isEmpty()) return new Verdict.UnknownUser();
+        Optional<Account> current = entry.flatMap(it -> directory
+                .find(it.account().user())
+                .filter(now -> now.stamp().equals(it.account().stamp())));
+        if (current.isEmpty()) return new Verdict.UnknownUser();
         if (!matches) return new Verdict.Rejected("wrong password");
-        Account account = entry.get().account();
+        Account account = current.get();
         return confirmsOnly.test(account.user())
                 ? new Verdict.ConfirmsOnly(account)
                 : new Verdict.Authenticated(account);

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,16 +38,18 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
 
     private final Path file;
     private final Thread watcher;
+    private final MissingLines missing;
     private volatile UsersFileContent lines = new UsersFileContent(Map.of(), List.of());
     private volatile long version;
     private volatile Optional<Fault> unreadable = Optional.empty();
     private FileVersion last;
-    private Runnable listener = () -> {};
+    private final List<Runnable> listeners = new ArrayList<>();
 
     /// The file attributes that are compared to detect a change.
     private record FileVersion(FileTime modified, long bytes, Optional<Object> inode) {}
 
-    private UsersFile(Path file) throws IOException {
+    private UsersFile(Path file, InstantSource time) throws IOException {
+        this.missing = new MissingLines(time);
         this.file = file;
         this.last = readFileVersion();
         this.lines = read();
@@ -54,7 +58,11 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
 
     /// @throws IOException if the file does not exist or cannot be read
     public static UsersFile open(Path file) throws IOException {
-        UsersFile usersFile = new UsersFile(file);
+        return open(file, InstantSource.system());
+    }
+
+    public static UsersFile open(Path file, InstantSource time) throws IOException {
+        UsersFile usersFile = new UsersFile(file, time);
         usersFile.watcher.start();
         return usersFile;
     }
@@ -64,14 +72,30 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         return entry(user).map(Entry::account);
     }
 
+    /// Returns the account of a user whose line has just disappeared from the end of the file.
+    @Override
+    public Optional<Account> findMissing(Owner user) {
+        return missing.find(user);
+    }
+
+    /// Returns whether the file has just lost more than one whole line at its end, or ends in the middle of a line.
+    public boolean looksCutShort() {
+        return missing.looksCutShort();
+    }
+
+    @Override
+    public boolean reserves(Owner user) {
+        return find(user).isPresent() || looksCutShort() && findMissing(user).isPresent();
+    }
+
     @Override
     public long version() {
         return version;
     }
 
-    /// Sets a listener that runs immediately and after every reload.
+    /// Adds a listener that runs immediately and after every reload.
     public synchronized void onChange(Runnable listener) {
-        this.listener = listener;
+        listeners.add(listener);
         listener.run();
     }
 
@@ -126,10 +150,11 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     public synchronized void refresh() {
         try {
             FileVersion now = readFileVersion();
-            if (!now.equals(last)) {
+            if (!now.equals(last) || missing.hasExpired()) {
                 lines = read();
+                missing.forgetUsersOf(lines);
                 last = now;
-                listener.run();
+                listeners.forEach(Runnable::run);
                 version++;
             }
             unreadable = Optional.empty();
@@ -155,7 +180,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
                 watch.awaitPoll(POLL_INTERVAL);
                 refresh();
                 // A failure, such as a lack of file descriptors, can end without a change to the file.
-                if (unreadable.isPresent()) watch.resumePolling();
+                if (unreadable.isPresent() || missing.isWaiting()) watch.resumePolling();
             }
         }
     }
@@ -167,7 +192,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     }
 
     private UsersFileContent read() throws IOException {
-        UsersFileContent read = UsersFileContent.parse(text(file), lines.entries());
+        UsersFileContent read = missing.parse(text(file), lines);
         for (Fault fault : read.faults())
             LOG.warn("ignored an invalid line in the users file file={} line={} {}", file, fault.line(), fault.what());
         LOG.info(

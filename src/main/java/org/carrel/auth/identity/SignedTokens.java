@@ -1,5 +1,6 @@
 package org.carrel.auth.identity;
 
+import java.util.Optional;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 
@@ -7,6 +8,11 @@ import org.carrel.domain.user.Principal;
 public interface SignedTokens {
     /// @param token the token as the client sends it
     Claim claimOf(String token);
+
+    /// Returns a token's holder with the groups that the user has now, or empty if the user can no longer sign in.
+    default Optional<Principal> refreshed(Principal original) {
+        return Optional.of(original);
+    }
 
     sealed interface Claim {
         /// @param who the requesting user, provided that the request is signed with `key`

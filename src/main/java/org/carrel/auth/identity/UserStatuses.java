@@ -5,11 +5,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 
 /// The current status of users and their accounts, for `AccessPolicy`. No method blocks.
@@ -36,6 +39,15 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
     public boolean isGone(UserId name, AccountId account) {
         return !accounts.owns(name, account)
                 && (accounts.isRemoved(account) || accounts.nameOf(account).isPresent());
+    }
+
+    /// Follows the sender of an open request. The result has the user's current groups, and is empty once the account
+    /// can no longer sign in or has lost the administrator's role. A sender without an account never changes.
+    public Supplier<Optional<Principal>> follow(Principal who) {
+        if (!(who.user() instanceof UserId name) || byName.apply(name) instanceof UserStatus.Unknown)
+            return () -> Optional.of(who);
+        Optional<AccountId> account = accountOf(name);
+        return () -> AccessPolicy.refreshed(who, of(name, account));
     }
 
     public boolean isOwnerGone(Session session) {

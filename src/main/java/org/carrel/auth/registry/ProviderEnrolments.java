@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.carrel.auth.Account;
 import org.carrel.auth.Enrolments;
 import org.carrel.auth.UserDirectory;
@@ -36,7 +38,8 @@ public final class ProviderEnrolments implements Enrolments, AlertSource {
     private final UserRegistry registry;
     private final UserDirectory usersFile;
     private final RemoteUserNames remoteNames;
-    private final Map<ProviderId, GroupMapping> groups;
+    private volatile Map<ProviderId, GroupMapping> groups;
+    private volatile Predicate<ProviderId> isWithdrawn = _ -> false;
     private final InstantSource clock;
     private final MissingGroupsAlerts missingGroups;
 
@@ -55,6 +58,14 @@ public final class ProviderEnrolments implements Enrolments, AlertSource {
         this.groups = Map.copyOf(groups);
         this.clock = clock;
         missingGroups = new MissingGroupsAlerts(clock);
+    }
+
+    /// Applies a revision before the restart that its providers need. Users of all other providers are refused.
+    public void revise(Map<ProviderId, GroupMapping> providers) {
+        Map<ProviderId, GroupMapping> revised = new HashMap<>(groups);
+        revised.putAll(providers);
+        groups = revised;
+        isWithdrawn = id -> !providers.containsKey(id);
     }
 
     @Override
@@ -86,12 +97,17 @@ public final class ProviderEnrolments implements Enrolments, AlertSource {
     private Optional<Enrolled.Refused> findRefusal(UserId name, Optional<RegisteredUser> before, Claims claims)
             throws InterruptedException {
         Optional<RegisteredUser> holder = before.filter(it -> !it.isRemoved());
-        if (usersFile.find(name).isPresent()
+        if (usersFile.reserves(name)
                 || holder.filter(it -> !it.subject().equals(Optional.of(claims.subject())))
                         .isPresent()) return Optional.of(NAME_TAKEN);
         if (holder.filter(it -> it.administered().state() == State.DISABLED).isPresent())
             return Optional.of(
                     new Enrolled.Refused("disabled", "Your account is disabled. Ask an administrator to enable it."));
+        if (isWithdrawn.test(claims.subject().provider())
+                && holder.filter(it -> it.groups().contains(Account.ADMIN_GROUP))
+                        .isEmpty())
+            return Optional.of(new Enrolled.Refused(
+                    "outdated", "This sign-in method is not available right now. Contact an administrator."));
         if (holder.isEmpty() && registry.isFull())
             return Optional.of(new Enrolled.Refused(
                     "full",

@@ -145,6 +145,13 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
                 .min(Comparator.comparing(RegisteredUser::since).thenComparing(RegisteredUser::id));
     }
 
+    /// Returns whether an administrator has disabled the user. This also applies to the user's line in a users file.
+    boolean isDisabled(UserId name) {
+        return user(name)
+                .filter(it -> it.administered().state() == RegisteredUser.State.DISABLED)
+                .isPresent();
+    }
+
     /// Returns all users that have not been removed, sorted by name.
     public List<RegisteredUser> list() {
         return byName.values().stream()

@@ -82,9 +82,7 @@ public final class UserService {
     /// @param password the password hash. If it is empty, the user cannot sign in until a password is set
     public Outcome add(UserId name, Optional<PasswordHash> password, Set<String> groups)
             throws IOException, InterruptedException {
-        if (usersFile.find(name).isPresent())
-            return new Outcome.Refused(name + " is defined in the users file; edit the user there, or"
-                    + " remove the user from that file and try again");
+        if (usersFile.reserves(name)) return definedInUsersFile(name);
         return switch (remoteNames.check(name)) {
             case Availability.Free() ->
                 create(name, () -> registry.newAccount(name, Optional.empty()), password, groups);
@@ -95,6 +93,11 @@ public final class UserService {
                 new Outcome.Refused(by + " did not respond, so its users file could not be checked; try again"
                         + " in a moment, or upgrade that node if it runs an older version");
         };
+    }
+
+    private static Outcome definedInUsersFile(UserId name) {
+        return new Outcome.Refused(name + " is defined in the users file; edit the user there, or"
+                + " remove the user from that file and try again");
     }
 
     /// Imports a user from a users file. The file takes precedence until the user's line is deleted. The password
@@ -127,6 +130,11 @@ public final class UserService {
 
     /// Sets the groups that the user has in addition to those from an identity provider.
     public Outcome setGroups(UserId name, Set<String> groups) throws IOException, InterruptedException {
+        boolean fileKeepsRemovedGroup = user(name).stream()
+                .flatMap(it -> it.administered().groups().stream())
+                .anyMatch(group ->
+                        !groups.contains(group) && usersFile.groupsOf(name).contains(group));
+        if (fileKeepsRemovedGroup) return definedInUsersFile(name);
         return change(name, it -> it.withGroups(groups, registry.writer()));
     }
 
@@ -167,6 +175,7 @@ public final class UserService {
     /// Sets the user's password. Sign-ins that used the old password become invalid.
     public Outcome setPassword(UserId name, PasswordHash password) throws IOException, InterruptedException {
         Optional<RegisteredUser> user = user(name);
+        if (user.isPresent() && usersFile.find(name).isPresent()) return definedInUsersFile(name);
         if (user.filter(it -> !mayHavePassword(it)).isPresent())
             return new Outcome.Refused(name + " signs in through the identity provider "
                     + user.get().subject().get().provider() + "; change the password there");
@@ -202,6 +211,10 @@ public final class UserService {
         return change(name, it -> it.disable(registry.writer()));
     }
 
+    public boolean isDisabled(UserId name) {
+        return registry.isDisabled(name);
+    }
+
     public Outcome enable(UserId name) throws IOException, InterruptedException {
         return change(name, Administered::enable);
     }
@@ -211,6 +224,8 @@ public final class UserService {
     public Outcome remove(UserId name) throws IOException, InterruptedException {
         if (usersFile.find(name).isEmpty() && registry.historyOf(name).belongsToUsersFile())
             return removeFormerFileUser(name);
+        // Without its record in the registry, a disabled user could sign in again.
+        if (usersFile.find(name).isPresent() && isDisabled(name)) return definedInUsersFile(name);
         Outcome outcome = change(name, Administered::remove);
         if (outcome instanceof Outcome.Done(var removed)) profiles().erase(removed.id());
         // A user who is still in the users file is the same person, and keeps the files and apps.
@@ -265,7 +280,7 @@ public final class UserService {
         Stream<Account> registered = list().stream()
                 .filter(it -> usersFile.find(it.user()).isEmpty())
                 .flatMap(it -> account(it.user()).stream());
-        return Stream.concat(fileAccounts.stream(), registered)
+        return Stream.concat(fileAccounts.stream().filter(it -> !isDisabled(it.user())), registered)
                 .map(Account::principal)
                 .sorted(Comparator.comparing(Principal::user))
                 .toList();

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.carrel.domain.access.Credential;
 import org.carrel.domain.access.Requester;
@@ -69,6 +70,13 @@ public interface Request {
     default InputStream body(long maxBytes) throws IOException {
         return body();
     }
+
+    /// Waits until a small body has arrived, so that a client cannot delay it until after an access decision.
+    default void awaitBody() throws IOException {}
+
+    /// Repeats an access decision while the body is read or a download is sent, and ends the request once the result
+    /// is false. The decision runs on the handler's thread. The gateway itself checks a cookie or a token again.
+    default void recheckWith(BooleanSupplier isAllowed) {}
 
     /// Returns at most 1000 decoded query parameters. If a name is repeated, its first value is used.
     default Map<String, String> parameters() {

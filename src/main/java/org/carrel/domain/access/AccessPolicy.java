@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.ServiceKeys;
@@ -145,6 +146,13 @@ public final class AccessPolicy {
         return app.service().isEmpty() && app.audience().includes(who);
     }
 
+    /// Returns whether a node must refuse a user's new session, because the node's settings for the app are outdated.
+    public static boolean isUndecided(UserId user, Audience audience, UserStatus.Lookup users) {
+        // An unknown user may be an administrator. `admits` decides once the gateways have responded.
+        UserStatus status = users.of(user, Optional.empty());
+        return audience.isUndecided() && !(status instanceof UserStatus.Unknown) && !includes(audience, user, status);
+    }
+
     /// Returns whether the user may change the app's environment and read its build logs. The packages run as the
     /// app's users, so managing the app is not enough (docs/adr/0070).
     /// @param trusted the users and groups in the settings section `environments`
@@ -194,7 +202,7 @@ public final class AccessPolicy {
         if (replica.owner().equals(who.user())) return true;
         Optional<Service> service = app.service();
         if (service.isEmpty()) return false;
-        return service.get().anonymous()
+        return service.get().anonymous() && !app.audience().isUndecided()
                 || opensSessions(who)
                         && current(who, users).filter(app.audience()::includes).isPresent();
     }
@@ -206,6 +214,16 @@ public final class AccessPolicy {
         if (session.owner() instanceof UserId owner)
             return includes(audience, owner, users.of(owner, session.account()));
         return !(session.owner() instanceof Visitor) || audience.visitors().isPresent();
+    }
+
+    /// Returns whether the user may still open an assigned cloud machine. A pool without an app has no audience,
+    /// because
+    /// another program assigns its machines.
+    public static boolean mayUseMachine(UserId user, String pool, List<MachineApp> apps, UserStatus.Lookup users) {
+        List<MachineApp> ofPool =
+                apps.stream().filter(it -> it.pool().equals(pool)).toList();
+        UserStatus status = users.of(user, Optional.empty());
+        return ofPool.isEmpty() || ofPool.stream().anyMatch(it -> includes(it.audience(), user, status));
     }
 
     private static boolean guestHasAccess(Participant guest, AppPermissions app, UserStatus.Lookup users) {
@@ -222,7 +240,7 @@ public final class AccessPolicy {
 
     /// Returns whether a running session may keep a folder. An outdated users file must not end anyone's work.
     public static boolean mayKeepFolder(UserStatus user, Set<String> groups) {
-        return user instanceof UserStatus.Unknown || mayOpenFolder(user, groups);
+        return user instanceof UserStatus.Unknown || user instanceof UserStatus.Missing || mayOpenFolder(user, groups);
     }
 
     /// Returns whether the user may replace the content of a read-only group folder.
@@ -238,7 +256,7 @@ public final class AccessPolicy {
     /// Returns the users whom a sharing link may admit. For a published app, this is the audience that the app's
     /// owners have chosen. For any other app, the session's owner may invite anyone.
     private static Audience audienceOfLinks(AppPermissions app) {
-        return app.publishedApp().isPresent() ? app.audience() : Audience.EVERYBODY;
+        return app.publishedApp().isPresent() || app.audience().isUndecided() ? app.audience() : Audience.EVERYBODY;
     }
 
     private static boolean includes(Audience audience, UserId user, UserStatus status) {
@@ -246,8 +264,9 @@ public final class AccessPolicy {
             case UserStatus.Active(var groups) -> audience.includes(new Principal(user, groups, Set.of()));
             // Only the gateway knows this user's groups. It checked them when the user started or joined the session.
             case UserStatus.Unknown() ->
-                audience.hasGroups() || audience.includes(new Principal(user, Set.of(), Set.of()));
-            case UserStatus.Disabled(), UserStatus.FormerAccount() -> false;
+                audience.hasGroups() && !audience.isUndecided()
+                        || audience.includes(new Principal(user, Set.of(), Set.of()));
+            case UserStatus.Disabled(), UserStatus.Missing(), UserStatus.FormerAccount() -> false;
         };
     }
 
@@ -258,8 +277,16 @@ public final class AccessPolicy {
         return switch (users.of(user, Optional.empty())) {
             case UserStatus.Active(var groups) -> Optional.of(new Principal(user, groups, who.scopes()));
             case UserStatus.Unknown() -> Optional.of(who);
-            case UserStatus.Disabled(), UserStatus.FormerAccount() -> Optional.empty();
+            case UserStatus.Disabled(), UserStatus.Missing(), UserStatus.FormerAccount() -> Optional.empty();
         };
+    }
+
+    /// Returns the sender of an open request with the user's current groups, or empty if the request must end.
+    public static Optional<Principal> refreshed(Principal who, UserStatus status) {
+        return status instanceof UserStatus.Active(var groups)
+                        && (!who.isAdmin() || groups.contains(Audience.ADMINISTRATORS))
+                ? Optional.of(new Principal(who.user(), groups, who.scopes()))
+                : Optional.empty();
     }
 
     /// Returns whether the user may do this in a course.

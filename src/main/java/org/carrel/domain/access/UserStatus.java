@@ -21,6 +21,9 @@ public sealed interface UserStatus {
     /// This node has no record of the user, for example because its users file is out of date.
     record Unknown() implements UserStatus {}
 
+    /// The user has just disappeared from the users file, which may still be being written.
+    record Missing() implements UserStatus {}
+
     @FunctionalInterface
     interface Lookup {
         /// @param account the account that was recorded with the name; empty if none was

@@ -34,6 +34,9 @@ public record Audience(
 
     public static final Audience NOBODY = only(Set.of(), Set.of());
 
+    /// Stands in for an audience that this node knows to be outdated. It includes only administrators.
+    public static final Audience UNDECIDED = new Audience(Set.of(), Set.of(ADMINISTRATORS, EMPTY_GROUP));
+
     public Audience {
         users = Set.copyOf(users);
         groups = Set.copyOf(groups);
@@ -62,7 +65,7 @@ public record Audience(
 
     /// Returns a copy that also includes these users.
     public Audience including(Set<UserId> more) {
-        if (isEverybody()) return this;
+        if (isEverybody() || isUndecided()) return this;
         Set<UserId> all = new HashSet<>(users);
         all.addAll(more);
         return new Audience(all, groups, visitors, sharing, managers, embedding);
@@ -78,6 +81,10 @@ public record Audience(
     /// Returns whether a user can be included through a group.
     public boolean hasGroups() {
         return groups.stream().anyMatch(group -> !group.equals(EMPTY_GROUP));
+    }
+
+    public boolean isUndecided() {
+        return groups.equals(UNDECIDED.groups);
     }
 
     public boolean isEverybody() {

@@ -21,4 +21,8 @@ public record MachineApp(
     public MachineApp(AppId id, String pool, String title, String description, Audience audience) {
         this(id, pool, title, description, audience, Optional.empty());
     }
+
+    public MachineApp withAudience(Audience other) {
+        return new MachineApp(id, pool, title, description, other, category);
+    }
 }

@@ -1,9 +1,11 @@
 package org.carrel.feature.courses;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.RightsByName;
+import org.carrel.base.OnDemandLoop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
@@ -20,6 +22,7 @@ import org.carrel.feature.courses.teaching.ClassView;
 import org.carrel.feature.courses.teaching.ClassViewResources;
 import org.carrel.feature.courses.teaching.CourseAudiences;
 import org.carrel.feature.courses.teaching.CoursePages;
+import org.carrel.feature.courses.teaching.DeletedCourseGroups;
 import org.carrel.feature.courses.teaching.EnrollmentService;
 import org.carrel.feature.courses.teaching.EnrollmentStore;
 import org.carrel.feature.courses.teaching.Rosters;
@@ -83,6 +86,7 @@ public final class CoursesFeature implements Feature {
                     courses, running.cluster().views, node.extensions.require(UsageReports.class), web.sessionMapper);
             EnrollmentService members = new EnrollmentService(rosters, node.users.administration, node.audit);
             serveMembers(node, running, members);
+            emptyDeletedGroups(node, running, records);
             Assignments.start(node, running, assignments, rosters);
             web.addRoutes(new CourseResources(courses, web.history, mapper, members, node.audit).routes());
         };
@@ -90,7 +94,9 @@ public final class CoursesFeature implements Feature {
 
     private static Rosters openRosters(NodeContext node, CourseStore store, AppCatalog apps) throws IOException {
         Supplier<TeachingSettings> settings =
-                () -> node.apps.configured.settings().of(TeachingSettings.SECTION);
+                () -> node.apps.configured.outdated().covers("teaching")
+                        ? TeachingSettings.UNDECIDED
+                        : node.apps.configured.settings().of(TeachingSettings.SECTION);
         EnrollmentStore enrollments = new EnrollmentStore(node.store.map(EnrollmentStore.TYPE), node.users.registry);
         Rosters rosters =
                 new Rosters(store::all, enrollments, settings, apps, node.users.directory, node.users.registry);
@@ -113,6 +119,12 @@ public final class CoursesFeature implements Feature {
         web.addPages(new CoursePages(web.responses, web.links, web.passwords, members.rosters(), accounts.sendsMail())
                 .routes(node.time));
         web.addTab(Tab.main("courses", 30).onlyFor(who -> teaching.hasCourses(who) || managesApps(node, who)));
+    }
+
+    private static void emptyDeletedGroups(NodeContext node, RunningNode running, ReplicatedMap<CourseRecord> courses) {
+        DeletedCourseGroups task = new DeletedCourseGroups(node.users.administration, running.cluster()::isGateway);
+        OnDemandLoop loop = node.closer.add(new OnDemandLoop("course-groups", Duration.ofSeconds(5), task));
+        task.subscribe(courses, node.users.registry.records(), loop::request);
     }
 
     private static boolean managesApps(NodeContext node, Principal who) {

@@ -92,7 +92,7 @@ public record EnvironmentResources(
     }
 
     private Answer build(ApiCall call) throws IOException, InterruptedException {
-        App app = app(call);
+        App app = call.authorize(this::app);
         Language language = language(call);
         Optional<String> unsupported = EnvironmentCatalog.unsupportedReason(app);
         if (unsupported.isPresent())

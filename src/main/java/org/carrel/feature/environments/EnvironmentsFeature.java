@@ -65,7 +65,9 @@ public final class EnvironmentsFeature implements Feature {
         ReplicatedMap<EnvironmentRecord> records = node.store.map(EnvironmentRecord.TYPE);
         PackageBuilder builder = node.extensions.require(PackageBuilder.class);
         EnvironmentService service = new EnvironmentService(records, builder);
-        Supplier<Audience> trusted = () -> node.apps.configured.settings().of(TRUSTED);
+        Supplier<Audience> trusted = () -> node.apps.configured.outdated().covers("environments")
+                ? Audience.UNDECIDED
+                : node.apps.configured.settings().of(TRUSTED);
         node.apps.extendCatalog(new EnvironmentCatalog(node.apps.catalog(), records, builder));
         node.extensions.provide(RightsByName.class, name -> trusted.get().lists(name));
         return running -> {

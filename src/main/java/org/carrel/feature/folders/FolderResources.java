@@ -56,11 +56,15 @@ public record FolderResources(
         return FolderInfo.of(folder, contents.get(folder.name()));
     }
 
-    private Answer upload(ApiCall call) throws IOException {
-        FolderSettings folder = managed(call)
+    private FolderSettings requireManaged(ApiCall call) {
+        return managed(call)
                 .filter(it -> it.name().equals(call.pathParameter("folder")))
                 .findFirst()
                 .orElseThrow(() -> call.refuse(404, NOT_FOUND));
+    }
+
+    private Answer upload(ApiCall call) throws IOException {
+        FolderSettings folder = call.authorize(this::requireManaged);
         if (folder.folder().writable())
             throw call.refuse(409, "the folder is writable; add files to it in a session instead");
         SharedArchives.Stored archive = store(call);

@@ -2,6 +2,7 @@ package org.carrel.feature.folders;
 
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.config.OutdatedSettings;
 import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
@@ -31,5 +32,14 @@ public record FolderSettings(
         return folder.writable()
                 && node.isEmpty()
                 && settings.storage().sharedHomes().isEmpty();
+    }
+
+    boolean isOutdated(OutdatedSettings outdated) {
+        return outdated.covers("folders." + name());
+    }
+
+    /// Leaves uploads to administrators if this entry is outdated.
+    FolderSettings restrictedBy(OutdatedSettings outdated) {
+        return isOutdated(outdated) ? new FolderSettings(folder, groups, Set.of(), node, protect) : this;
     }
 }

@@ -41,7 +41,9 @@ public final class FoldersFeature implements Feature {
     @Override
     public Startup open(NodeContext node) throws IOException {
         Supplier<List<FolderSettings>> settings =
-                () -> node.apps.configured.settings().of(FoldersSection.SECTION);
+                () -> node.apps.configured.settings().of(FoldersSection.SECTION).stream()
+                        .map(it -> it.restrictedBy(node.apps.configured.outdated()))
+                        .toList();
         ReplicatedMap<FolderContent> contents = node.store.map(FolderContent.TYPE);
         SharedArchives archives = node.extensions.require(SharedArchives.class);
         archives.retain(digest -> contents.all().values().stream()
@@ -66,7 +68,9 @@ public final class FoldersFeature implements Feature {
             OnDemandLoop checks = node.closer.add(new OnDemandLoop(
                     "folder-members",
                     MEMBERSHIP_CHECK_INTERVAL,
-                    () -> grants.enforce(id -> agent.current().session(id), agent::stop)));
+                    // Outdated settings must not stop a session.
+                    () -> node.apps.configured.outdated().covers("folders")
+                            || grants.enforce(id -> agent.current().session(id), agent::stop)));
             grants.subscribe(checks::request);
             OnDemandLoop storage = node.closer.add(new OnDemandLoop(
                     "folder-storage",

@@ -63,6 +63,7 @@ final class MemberFolders implements SessionFolders, AlertSource {
         Map<GroupFolder, Path> paths = new LinkedHashMap<>();
         for (FolderSettings folder : all)
             if ((!folder.folder().writable() || writable.isHere(folder))
+                    && !folder.isOutdated(node.apps.configured.outdated())
                     && AccessPolicy.mayOpenFolder(user, folder.groups()))
                 try {
                     paths.put(folder.folder(), prepare(folder, uses));

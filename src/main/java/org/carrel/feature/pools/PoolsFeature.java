@@ -16,6 +16,7 @@ import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.pools.arena.ArenaPoolApi;
 import org.carrel.feature.pools.cli.ImportPoolEnvCommand;
@@ -123,6 +124,8 @@ public final class PoolsFeature implements Feature, SimulationProvider {
                 cluster.admission,
                 pools,
                 node.apps.kinds.rules(RStudioDriver.ID).withoutSignOn()));
+        gate.restrictTo((user, pool) ->
+                AccessPolicy.mayUseMachine(user, pool, node.apps.configured.machines(), node.users.statuses));
         node.extensions.provide(Admission.class, gate);
         node.extensions.provide(Machines.class, gate);
         WebServices web = running.web();

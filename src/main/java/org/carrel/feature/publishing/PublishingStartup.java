@@ -125,6 +125,7 @@ final class PublishingStartup implements Feature.Startup {
                 rules.sizeBytes(),
                 2 * settings.http().limits().diskReserveBytes());
         publicApps = new PublicApps(store, node.store.map(PublicApps.TYPE), rules.visitors());
+        node.apps.configured.onReload(() -> publicApps.setSuspended(!new RevisedRules(node).stillAllowsVisitors()));
         pins = new Pins(store, node.store.map(Pins.TYPE));
         details = new AppDetailsStore(node.store.map(AppDetailsStore.TYPE), store, archives);
         uploads = node.closer.add(new UploadedFiles(store, details, archives, others));
@@ -256,7 +257,8 @@ final class PublishingStartup implements Feature.Startup {
                 toolchain,
                 deployments,
                 cluster.sessions,
-                new PublishedApps.Policy(rules, cluster::isGateway, isPathMode()),
+                new PublishedApps.Policy(
+                        rules, new RevisedRules(node)::mayStillPublish, cluster::isGateway, isPathMode()),
                 node.audit,
                 time);
     }

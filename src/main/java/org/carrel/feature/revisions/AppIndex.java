@@ -1,10 +1,12 @@
 package org.carrel.feature.revisions;
 
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.carrel.base.json.RequiredFields;
+import org.carrel.config.Revision;
 import org.carrel.domain.Digest;
 import org.carrel.domain.Require;
 
@@ -22,5 +24,10 @@ public record AppIndex(Map<String, Digest> apps) {
         Require.require(apps.size() <= MAX_APPS, "the apps directory can contain at most " + MAX_APPS + " directories");
         apps.keySet().forEach(name -> Require.matching(NAME, name, "the name of an app's directory"));
         apps = Collections.unmodifiableMap(new TreeMap<>(apps));
+    }
+
+    /// The apps directory of a revision is named after its index.
+    static Digest digestOf(Revision revision) {
+        return new Digest(String.valueOf(Path.of(revision.appsDirectory()).getFileName()));
     }
 }

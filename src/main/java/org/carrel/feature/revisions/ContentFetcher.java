@@ -1,13 +1,17 @@
 package org.carrel.feature.revisions;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import org.carrel.base.Digests;
 import org.carrel.base.archive.ArchiveRefusal;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.config.Revision;
+import org.carrel.config.SharedSettings;
 import org.carrel.domain.Digest;
 import org.carrel.feature.revisions.ContentCalls.Part;
 import org.carrel.server.ClusterServices;
@@ -53,6 +57,30 @@ record ContentFetcher(ContentStore store, ClusterServices cluster) {
             if (into.has(digest)) return;
         }
         throw new IOException("no reachable node has the files of the revision");
+    }
+
+    /// Reads the settings or the index of a revision without storing them, which also works on a full disk.
+    byte[] read(Part part, Digest digest, String preferred) throws IOException, InterruptedException {
+        if (store.of(part).has(digest)) return store.read(part, digest);
+        for (Node node : candidates(preferred))
+            try {
+                byte[] bytes = read(node.api(ContentCalls.Pieces.class), part, digest);
+                if (HexFormat.of().formatHex(Digests.sha256().digest(bytes)).equals(digest.value())) return bytes;
+            } catch (IOException failed) {
+                log.debug("could not read a file of a revision part={}", part.word(), failed);
+            }
+        throw new IOException("no reachable node has the files of the revision");
+    }
+
+    private static byte[] read(ContentCalls.Pieces peer, Part part, Digest digest)
+            throws IOException, InterruptedException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        byte[] piece;
+        do {
+            piece = peer.piece(part, digest, all.size()).orElse(new byte[0]);
+            all.writeBytes(piece);
+        } while (piece.length == ArchiveStore.MAX_PIECE_BYTES && all.size() < SharedSettings.MAX_BYTES);
+        return all.toByteArray();
     }
 
     private List<Node> candidates(String preferred) throws IOException {

@@ -64,7 +64,7 @@ final class ContentStore implements ContentCalls.Pieces {
         return Json.readResponse(read(Part.SHARED, digest), AppIndex.class);
     }
 
-    private byte[] read(Part part, Digest digest) throws IOException {
+    byte[] read(Part part, Digest digest) throws IOException {
         try (InputStream file = Files.newInputStream(of(part).path(digest))) {
             return file.readNBytes(SharedSettings.MAX_BYTES);
         }

@@ -30,7 +30,7 @@ record RevisionAlerts(RevisionRecords records, Supplier<View> view) implements A
                     "revisions.unusable",
                     "{node} cannot use revision {revision}: {cause}",
                     "fix the problem, or run `carrel apply --rollback`. Until then, the"
-                            + " node keeps its previous settings and apps")
+                            + " node keeps its previous settings, and admits only administrators to what the revision changes")
             .per("node")
             .clusterWide();
 

@@ -1,7 +1,6 @@
 package org.carrel.feature.revisions;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -13,6 +12,7 @@ import org.carrel.base.OnDemandLoop;
 import org.carrel.base.archive.ArchiveRefusal;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.cluster.view.Views;
+import org.carrel.config.OutdatedSettings;
 import org.carrel.config.Revision;
 import org.carrel.domain.Digest;
 import org.carrel.domain.Excerpts;
@@ -74,6 +74,8 @@ final class RevisionFollower implements OnDemandLoop.Task {
                 report(target, RevisionStatus.PENDING, Optional.of(String.valueOf(failed.getMessage())));
             return true;
         }
+        // The apps must be open again when `carrel apply` sees the report.
+        if (problem.isEmpty()) node.apps.configured.setOutdated(OutdatedSettings.NONE);
         report(target, problem.isEmpty() ? RevisionStatus.ACTIVE : RevisionStatus.REFUSED, problem);
         prune(before);
         return problem.isPresent();
@@ -125,8 +127,6 @@ final class RevisionFollower implements OnDemandLoop.Task {
     }
 
     private static Set<Digest> indexes(Stream<Revision> revisions) {
-        return revisions
-                .map(it -> new Digest(String.valueOf(Path.of(it.appsDirectory()).getFileName())))
-                .collect(Collectors.toSet());
+        return revisions.map(AppIndex::digestOf).collect(Collectors.toSet());
     }
 }

@@ -49,6 +49,9 @@ public final class RevisionsFeature implements Feature {
                     RevisionFollower.RETRY_INTERVAL,
                     new RevisionFollower(node, records, fetcher, running.sessions().agent)));
             records.subscribe(loop::request);
+            OnDemandLoop lag = node.closer.add(new OnDemandLoop(
+                    "revision-lag", RevisionFollower.RETRY_INTERVAL, new LagMonitor(node, records, fetcher)));
+            records.subscribe(lag::request);
             node.extensions.provide(AlertSource.class, new RevisionAlerts(records, running.cluster().views::current));
             running.web()
                     .addRoutes(new RevisionResources(

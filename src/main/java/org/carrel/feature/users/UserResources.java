@@ -328,7 +328,8 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
 
     private UserInfo info(Account account) {
         List<String> groups = account.groups().stream().sorted().toList();
-        return new UserInfo(account.user().value(), groups, "file", "active", null, null, null, null);
+        String state = users.service().isDisabled(account.user()) ? "disabled" : "active";
+        return new UserInfo(account.user().value(), groups, "file", state, null, null, null, null);
     }
 
     private static String stateOf(RegisteredUser user) {

@@ -13,6 +13,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AppPermissions;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -53,7 +54,8 @@ final class SessionApps {
         RememberedApp last = remembered(session);
         Optional<AppPermissions> current =
                 find(session.app(), last.publishedApp()).map(AppPermissions::of);
-        current.ifPresent(rights -> remembered.replace(session.id(), last, last.with(rights.audience())));
+        current.filter(rights -> !rights.audience().isUndecided())
+                .ifPresent(rights -> remembered.replace(session.id(), last, last.with(rights.audience())));
         return current.orElseGet(() -> AppPermissions.ofMissingApp(last.audience(), last.publishedApp()));
     }
 
@@ -111,8 +113,11 @@ final class SessionApps {
     private void save(Session session) {
         if (!session.state().isLive()) return;
         SessionId id = session.id();
-        RememberedApp app =
-                remembered(session).with(rightsOf(session).audience()).limitedTo(session);
+        Audience audience = rightsOf(session).audience();
+        RememberedApp app = (audience.isUndecided()
+                        ? remembered(session)
+                        : remembered(session).with(audience))
+                .limitedTo(session);
         // A session without a record has no directory yet. Its launch is another change.
         if (app.equals(saved.get(id)) || agentContext.recordOf(id).isEmpty()) return;
         try {

@@ -301,6 +301,14 @@ final class SessionMonitor implements AutoCloseable {
                 .flatMap(Activity::lastUse)
                 .filter(use -> use.isAfter(runtime.lastInput()) && !use.isAfter(now))
                 .ifPresent(runtime::recordInput);
+        // The user cannot reach the session while this node lags behind a revision.
+        if (appCatalog
+                .definition(session.app())
+                .filter(app -> app.audience().isUndecided())
+                .isPresent()) {
+            runtime.pauseIdleTime(nonNegative(Duration.between(lastSampledAt, now)), now);
+            runtime.recordOpenPage(now);
+        }
         Instant lastInput = runtime.lastInput();
         Instant ready = runtime.record().readyAt().orElse(now);
         Duration sinceInput = nonNegative(Duration.between(lastInput, now));
@@ -372,19 +380,20 @@ final class SessionMonitor implements AutoCloseable {
     }
 
     /// Returns the idle policy that currently applies to the session's owner. If the app has been removed from the
-    /// catalog, returns the policy that the session started with.
+    /// catalog, returns the policy that applied last.
     private IdlePolicy idlePolicy(SampleTarget target) {
         // The app's idle policy applies only to users' sessions.
         if (target.session().owner().is(Role.ITSELF))
             return target.runtime().record().idle();
         if (target.session().owner().is(Role.WARM) || target.session().owner().is(Role.SHARED)) return IdlePolicy.NEVER;
         if (ServiceKeys.isApiProcess(target.session().key())) return IdlePolicy.NEVER;
-        return appCatalog
+        appCatalog
                 .find(target.session().app())
                 .map(entry -> appCatalog
                         .allowance(entry.app(), target.session().owner())
                         .idle())
-                .orElse(target.runtime().record().idle());
+                .ifPresent(target.runtime()::recordIdlePolicy);
+        return target.runtime().lastIdlePolicy();
     }
 
     /// Returns a suffix for the stop message if a process was killed while the user was away.

@@ -6,6 +6,7 @@ import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
@@ -70,6 +71,10 @@ record SessionReserver(
         if (key.owner() instanceof Visitor
                 && entry.get().app().audience().visitors().isEmpty())
             return Optional.of(app + " is not open to anonymous visitors");
+        if (key.owner() instanceof UserId user
+                && AccessPolicy.isUndecided(user, entry.get().app().audience(), users))
+            return Optional.of(
+                    agentContext.settings().node() + " does not have the current settings yet; try again later");
         boolean isApiProcess = ServiceKeys.isApiProcess(key)
                 && entry.get().app().launching().published().isPresent();
         if (!service && !isApiProcess && !(key.owner() instanceof UserId || key.owner() instanceof Visitor))

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
+import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.user.UserId;
@@ -28,6 +29,7 @@ final class SessionRuntime {
     private final ReentrantLock writeLock = new ReentrantLock();
     private final MemoryHistory memory = new MemoryHistory();
     private volatile SessionRecord record;
+    private volatile Optional<IdlePolicy> lastIdlePolicy = Optional.empty();
     private volatile boolean unwritten;
     private volatile Instant lastInput;
     private volatile Instant lastBusy;
@@ -225,5 +227,13 @@ final class SessionRuntime {
     boolean isAwaitingStop() {
         OptionalLong last = lastStopWaitNanos;
         return last.isPresent() && System.nanoTime() - last.getAsLong() < STOP_WAIT_NANOS;
+    }
+
+    void recordIdlePolicy(IdlePolicy policy) {
+        lastIdlePolicy = Optional.of(policy);
+    }
+
+    IdlePolicy lastIdlePolicy() {
+        return lastIdlePolicy.orElseGet(() -> record().idle());
     }
 }

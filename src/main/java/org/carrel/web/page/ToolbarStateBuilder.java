@@ -36,9 +36,10 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
     private ToolbarState state(Session session, View view, RequestHead head, Owner viewer) {
         boolean own = session.owner().equals(viewer);
         Optional<Participant> participant = session.sharing().participant(viewer);
-        Optional<IdleVerdict> verdict = session.state() instanceof SessionState.Ready
-                ? view.sample(session.id()).map(Sample::verdict)
-                : Optional.empty();
+        Optional<IdleVerdict> verdict =
+                session.state() instanceof SessionState.Ready && (own || participant.isPresent())
+                        ? view.sample(session.id()).map(Sample::verdict)
+                        : Optional.empty();
         String portal = links.portalOrigin(head);
         OptionalInt percent = VisitorPages.percent(ProgressFeed.of(session));
         return new ToolbarState(

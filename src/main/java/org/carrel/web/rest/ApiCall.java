@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
@@ -45,6 +47,33 @@ public record ApiCall(
     /// Returns a copy of this call with the re-authenticated principal as the caller.
     ApiCall withCaller(Principal authenticated) {
         return new ApiCall(request, Optional.of(authenticated), pathParameters, users);
+    }
+
+    /// An access decision about the object of a call. It must have no side effects.
+    public interface Decision<T> {
+        /// @throws ApiRefusal if the caller has no access
+        T decide(ApiCall call);
+    }
+
+    /// Makes the decision now, and repeats it for as long as the request is open. Uploads and downloads must use this
+    /// method.
+    public <T> T authorize(Decision<T> decision) {
+        T result = decision.decide(this);
+        recheckWith(current -> {
+            try {
+                decision.decide(withCaller(current));
+                return true;
+            } catch (ApiRefusal _) {
+                return false;
+            }
+        });
+        return result;
+    }
+
+    /// Ends the request once the caller, with the user's current groups, fails the test.
+    public void recheckWith(Predicate<Principal> isAllowed) {
+        Supplier<Optional<Principal>> current = users.follow(caller());
+        request.recheckWith(() -> current.get().filter(isAllowed).isPresent());
     }
 
     public String pathParameter(String key) {

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.carrel.auth.identity.Identities;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
@@ -50,8 +51,7 @@ public final class EventStreams {
                             + " open event streams; close a stream and try again");
         }
         try {
-            return new Answer.Events(
-                    new AuthenticatedFeed(feed.apply(apiCall.caller()), apiCall.request(), apiCall.caller()));
+            return new Answer.Events(new AuthenticatedFeed(feed.apply(apiCall.caller()), apiCall));
         } catch (RuntimeException failed) {
             release(user);
             throw failed;
@@ -76,14 +76,17 @@ public final class EventStreams {
         private final Feed<Event> feed;
         private final Request request;
         private final Principal principal;
+        private final Supplier<Optional<Principal>> current;
         private final AtomicBoolean closed = new AtomicBoolean();
         private long checkAt = nanos.getAsLong() + RECHECK_INTERVAL.toNanos();
+
         private boolean revoked;
 
-        AuthenticatedFeed(Feed<Event> feed, Request request, Principal principal) {
+        AuthenticatedFeed(Feed<Event> feed, ApiCall call) {
             this.feed = feed;
-            this.request = request;
-            this.principal = principal;
+            this.request = call.request();
+            this.principal = call.caller();
+            this.current = call.users().follow(principal);
         }
 
         @Override
@@ -92,7 +95,17 @@ public final class EventStreams {
                 revoked = !isStillAuthenticated(request, principal);
                 checkAt = nanos.getAsLong() + RECHECK_INTERVAL.toNanos();
             }
-            return revoked ? Optional.empty() : feed.next(timeout);
+            Optional<Event> event = revoked ? Optional.empty() : feed.next(timeout);
+            revoked = revoked || hasLostRights();
+            return event.filter(_ -> !revoked);
+        }
+
+        /// The feed selects its events for the groups that the user had when it was opened.
+        private boolean hasLostRights() {
+
+            return current.get()
+                    .filter(it -> it.groups().containsAll(principal.groups()))
+                    .isEmpty();
         }
 
         @Override

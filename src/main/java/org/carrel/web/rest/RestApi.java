@@ -103,7 +103,17 @@ public final class RestApi implements Handler {
         boolean headOnly = request.head().method().equals("HEAD");
         if (headOnly && route.produces().equals("text/event-stream"))
             return new Answer.Whole(200, List.of(new Header("Content-Type", route.produces())), new byte[0]);
+        if (call.principal().isPresent()) keepAuthorized(route, call);
         return route.resource().answer(call);
+    }
+
+    /// The resource decides only after a JSON body has arrived, so the caller's groups must still be valid then. The
+    /// gateway cannot check the account itself if the request contains a password.
+    private static void keepAuthorized(Route route, ApiCall call) throws IOException {
+        boolean hasJsonBody = route.requestBody().isPresent();
+        call.recheckWith(current ->
+                !hasJsonBody || current.groups().containsAll(call.caller().groups()));
+        if (hasJsonBody) call.request().awaitBody();
     }
 
     private Principal reauthenticate(AccessRule rule, ApiCall call) throws InterruptedException {

@@ -40,7 +40,7 @@ class FileAuthenticatorTest extends AuthenticatorContract {
 
     @Override
     protected Authenticator authenticator() {
-        return new FileAuthenticator(usersFile, _ -> Optional.empty(), _ -> false);
+        return new FileAuthenticator(usersFile, _ -> Optional.empty(), usersFile, _ -> false);
     }
 
     @Test

@@ -35,6 +35,7 @@ import org.carrel.feature.homes.service.HomeCalls;
 import org.carrel.feature.homes.service.ReplicaCalls;
 import org.carrel.feature.publishing.legacy.LegacyApps;
 import org.carrel.feature.publishing.service.PublishingCalls;
+import org.carrel.server.users.GatewayUsers;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FullProtocol;
@@ -137,6 +138,8 @@ class RolesTest {
                         NodeCalls.USERS,
                         // This call returns the name and address that Git needs in a user's editor (ADR 90).
                         FullProtocol.PROTOCOL.find("/v1/author").orElseThrow(),
+                        // This call returns the groups of the users whom the agent names (ADR 94).
+                        GatewayUsers.CALL,
                         LegacyCourses.CALL,
                         LegacyApps.CHANGES_CALL,
                         PublishingCalls.PIECE,

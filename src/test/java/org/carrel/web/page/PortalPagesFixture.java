@@ -17,9 +17,9 @@ import org.carrel.auth.Auth;
 import org.carrel.auth.Authenticator;
 import org.carrel.auth.Enrolments.Enrolled;
 import org.carrel.auth.ProxyClaims;
-import org.carrel.auth.UserDirectory;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.identity.Identities.Identity;
+import org.carrel.auth.registry.CombinedUsers;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
@@ -150,7 +150,7 @@ public final class PortalPagesFixture implements AutoCloseable {
                 ReplicatedStore.open(directory.resolve("store"), clock),
                 Accounts.BY_NAME,
                 Optional.empty(),
-                ((UserDirectory) user -> Optional.ofNullable(accounts.get(user))).or(registered.registry),
+                new CombinedUsers(user -> Optional.ofNullable(accounts.get(user)), registered.registry),
                 new Auth.SignInMethods(List.of(new PlainPasswords()), this::enrol, new FakeProxy()),
                 clock,
                 audited::add);

@@ -206,6 +206,7 @@ record AssignmentResources(
     private String requireCourse(ApiCall call, CourseAction action) {
         String course = call.pathParameter("id");
         if (!rosters.allows(call.caller(), course, action)) throw call.refuse(404, NOT_FOUND);
+        call.recheckWith(who -> rosters.allows(who, course, action));
         return course;
     }
 

@@ -51,8 +51,12 @@ public record EnrollmentService(Rosters rosters, UserService users, Audit audit)
     }
 
     void remove(String course, UserId user, ApiCall call) throws IOException, InterruptedException {
+        String group = Rosters.groupOf(course);
+        // The group goes first. After a crash, the user is then still listed, and can be removed again.
+        users.removeFromGroup(user, group);
         store().end(store().of(course, user));
-        users.removeFromGroup(user, Rosters.groupOf(course));
+        // A concurrent request may have accepted an invitation in between.
+        if (rosters.directory().groupsOf(user).contains(group)) users.removeFromGroup(user, group);
         finish(call, course, user, "removed");
     }
 

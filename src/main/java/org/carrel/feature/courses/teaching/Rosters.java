@@ -145,6 +145,7 @@ public record Rosters(
 
     /// Returns the course in the call's path, if the caller may do this in it.
     Course require(ApiCall call, CourseAction action) {
+        call.recheckWith(who -> allows(who, call.pathParameter("id"), action));
         return find(call.pathParameter("id"))
                 .filter(it -> allows(call.caller(), it.id(), action))
                 .orElseThrow(

@@ -44,6 +44,10 @@ public record TeachingSettings(Audience lecturers, Optional<List<AppId>> apps, b
                 }
             };
 
+    /// Applies while this node lags behind a revision that changes the section.
+    public static final TeachingSettings UNDECIDED =
+            new TeachingSettings(Audience.UNDECIDED, Optional.of(List.of()), false);
+
     private static TeachingSettings read(SectionReader section, Settings core) {
         Audience lecturers = Audience.only(
                 Set.copyOf(section.list("users", AppReader::user).orElse(List.of())),

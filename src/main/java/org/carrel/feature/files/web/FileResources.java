@@ -175,6 +175,7 @@ public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Pr
 
     private Answer upload(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
         requireMayAdd(call);
+        call.recheckWith(mayAdd);
         files.write(
                 account,
                 path,

@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.carrel.base.Threads;
 import org.carrel.domain.access.AccessPolicy;
@@ -66,6 +67,7 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
     private final Pools pools;
     private final ProxyRules rules;
     private final long startupGrace;
+    private volatile BiPredicate<UserId, String> mayUsePool = (_, _) -> true;
     /// The thread that polls the pool managers. It starts when the first user is admitted.
     private @Nullable Thread poller;
     private volatile Snapshot snapshot =
@@ -116,6 +118,11 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
         return new PoolMachineAdmission(sessions, pools, rules, STARTUP_GRACE);
     }
 
+    /// Admits a machine's user only while the test accepts that user and the pool's name. The test must not block.
+    public void restrictTo(BiPredicate<UserId, String> test) {
+        mayUsePool = test;
+    }
+
     @Override
     public Verdict admit(AccessRequest accessRequest) throws InterruptedException {
         Verdict verdict = sessions.admit(accessRequest);
@@ -127,6 +134,7 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
         try {
             Machine machine = find(accessRequest.session());
             if (machine == null || !machine.user().equals(accessRequest.by().user())) return verdict;
+            if (!mayUsePool.test(machine.user(), machine.pool())) return verdict;
             if (machine.web().isEmpty()) return new Verdict.Booting();
             URI address = machine.web().get();
             InetSocketAddress web = new InetSocketAddress(address.getHost(), port(address));
@@ -317,7 +325,11 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
         @Override
         public boolean stillAllowed() {
             CachedMachine cached = snapshot.machines().get(id);
-            return !closed.get() && cached != null && cached.isFresh() && machine.equals(cached.machine());
+            return !closed.get()
+                    && cached != null
+                    && cached.isFresh()
+                    && machine.equals(cached.machine())
+                    && mayUsePool.test(machine.user(), machine.pool());
         }
 
         @Override

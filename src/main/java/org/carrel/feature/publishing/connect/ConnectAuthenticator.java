@@ -55,19 +55,19 @@ record ConnectAuthenticator(Publishing publishing, SignedTokens tokens, InstantS
 
     Principal publisher(Request request) throws PublishRefusal {
         Optional<String> signed = signedToken(request);
-        Principal principal =
-                signed.isPresent() ? signer(request.head(), signed.get()) : keyHolder(request, CREATE_KEY_HINT);
+        Principal principal = signed.isPresent() ? signer(request, signed.get()) : keyHolder(request, CREATE_KEY_HINT);
         publishing.requirePublisher(principal);
         if (!AccessPolicy.allows(Requester.of(Credential.TOKEN, principal), AccessRule.PUBLISH_TOKEN))
             throw new PublishRefusal(403, "this token does not have the `publish` scope; " + CREATE_KEY_HINT);
+        request.recheckWith(
+                () -> tokens.refreshed(principal).filter(publishing::mayPublish).isPresent());
         return principal;
     }
 
     /// Authenticates a user who reads published content, and who needs no permission to publish.
     Principal reader(Request request) throws PublishRefusal {
         Optional<String> signed = signedToken(request);
-        Principal principal =
-                signed.isPresent() ? signer(request.head(), signed.get()) : keyHolder(request, CONTENT_KEY_HINT);
+        Principal principal = signed.isPresent() ? signer(request, signed.get()) : keyHolder(request, CONTENT_KEY_HINT);
         if (!AccessPolicy.readsContent(principal))
             throw new PublishRefusal(403, "this token does not have the `content` scope; " + CONTENT_KEY_HINT);
         return principal;
@@ -85,14 +85,15 @@ record ConnectAuthenticator(Publishing publishing, SignedTokens tokens, InstantS
                 .orElseThrow(() -> new PublishRefusal(401, reason + hint));
     }
 
-    private Principal signer(RequestHead head, String token) throws PublishRefusal {
+    private Principal signer(Request request, String token) throws PublishRefusal {
         return switch (tokens.claimOf(token)) {
             case Claim.Unknown() ->
                 throw new PublishRefusal(
                         401, "this client's token has not been confirmed or has expired; " + RECONNECT_HINT);
             case Claim.Ended() -> throw new PublishRefusal(401, "this client's token was revoked; " + RECONNECT_HINT);
             case Claim.Confirmed(var principal, var key) -> {
-                requireSigned(head, key);
+                requireSigned(request.head(), key);
+                request.recheckWith(() -> tokens.claimOf(token) instanceof Claim.Confirmed);
                 yield principal;
             }
         };

@@ -48,6 +48,7 @@ record ConnectDeployEndpoints(Publishing publishing, ConnectPinAccess pins) {
     }
 
     private AppVersion storeUpload(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
+        call.request().recheckWith(() -> publishing.mayUpload(call.requester(), call.resourceId()));
         long maxBytes = publishing.maxBundleBytes();
         Optional<String> boundary =
                 call.request().head().header("Content-Type").flatMap(MultipartFieldStream::boundary);

@@ -114,6 +114,8 @@ public final class ContentUrlHandler implements Handler {
         if (!version.release().orElseThrow().isStatic()) return status(app, request, path);
         if (!isRead(request)) throw new PublishRefusal(405, "static content supports only GET and HEAD requests");
         access.recordCall(item.get());
+        request.recheckWith(() ->
+                access.find(app.guid()).filter(it -> access.admits(caller, it)).isPresent());
         return files.answer(request, app, version, path.isRoot() ? "/" : path.rest());
     }
 

@@ -66,6 +66,7 @@ public record UploadedFileResources(
 
     private Answer setPicture(ApiCall call) throws PublishRefusal, IOException {
         PublishedApp app = publishing.findChangeable(caller(call), call.pathParameter("app"));
+        call.recheckWith(who -> publishing.mayChange(who, app.guid()));
         details.setPicture(app.guid(), call.file(PictureFormat.MAX_BYTES));
         publishing.auditChange(caller(call), app, "picture", "set");
         return ApiCall.json(200, mapper.info(app));
@@ -88,6 +89,7 @@ public record UploadedFileResources(
     private Answer download(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
         PublishedApp app = publishing.find(call.caller(), call.pathParameter("app"));
         AppVersion version = PublishedRoutes.version(app, call.pathParameter("number"));
+        call.recheckWith(who -> publishing.maySee(who, app.guid()));
         Path bundle = files.get(version.bundle());
         Audit.Entry entry = call.auditEntry(Audit.EventType.PUBLISHED_DOWNLOADED)
                 .with("app", app.app())

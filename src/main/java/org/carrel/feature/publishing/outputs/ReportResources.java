@@ -143,13 +143,17 @@ record ReportResources(
                 outputs);
     }
 
-    private Answer download(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
-        PublishedApp app = requireReport(call);
-        Output output = reports.outputs(call.caller(), app).stream()
+    private Output requireOutput(ApiCall call) {
+        return reports.outputs(call.caller(), requireReport(call)).stream()
                 .filter(it -> it.run().equals(call.pathParameter("run")))
                 .findFirst()
                 .orElseThrow(
                         () -> call.refuse(404, "this output is no longer available; open the report from the portal"));
+    }
+
+    private Answer download(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
+        PublishedApp app = requireReport(call);
+        Output output = call.authorize(this::requireOutput);
         Path directory = reports.files().directory(output);
         String time = output.at().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
         return new Answer.Download(

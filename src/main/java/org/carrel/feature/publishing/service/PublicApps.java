@@ -19,6 +19,7 @@ public final class PublicApps {
     private final PublishedAppStore store;
     private final PerAppRecords<Right> records;
     private final boolean allowed;
+    private volatile boolean isSuspended;
     /// The records from this node's disk. A gateway that joins or returns with outdated settings must not close the
     /// apps that it learns about while it starts.
     private final Map<String, Right> atStartup;
@@ -26,13 +27,20 @@ public final class PublicApps {
     /// @param limit the setting `publishing.visitors`. If it is empty, no app is public on this node
     public PublicApps(PublishedAppStore store, ReplicatedMap<Right> map, Optional<Visitors> limit) {
         this.store = store;
-        records = store.attach(map, (app, right) -> right.inForce() ? app.withVisitors(limit) : app);
+        records = store.attach(map, (app, right) -> right.inForce() && !isSuspended ? app.withVisitors(limit) : app);
         allowed = limit.isPresent();
         atStartup = records.all();
     }
 
     boolean areAllowed() {
-        return allowed;
+        return allowed && !isSuspended;
+    }
+
+    /// Closes all apps to visitors on this node, or opens them again. The records do not change.
+    public void setSuspended(boolean suspended) {
+        if (suspended == isSuspended) return;
+        isSuspended = suspended;
+        store.signalChange();
     }
 
     void open(String guid) throws PublishRefusal, InterruptedException {

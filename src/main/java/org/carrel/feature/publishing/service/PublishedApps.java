@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
@@ -64,13 +65,15 @@ public record PublishedApps(
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /// The conditions under which this node accepts apps.
+    /// @param mayStillPublish false if a revision has taken away the right that `rules` give
     /// @param isGateway whether this node is a gateway. Other nodes accept changes to apps only from gateways
     /// @param pathMode whether all sessions share the portal's web origin
-    public record Policy(PublishingRules rules, BooleanSupplier isGateway, boolean pathMode) {}
+    public record Policy(
+            PublishingRules rules, Predicate<Principal> mayStillPublish, BooleanSupplier isGateway, boolean pathMode) {}
 
     @Override
     public boolean mayPublish(Principal who) {
-        return policy.rules().mayPublish(who);
+        return policy.rules().mayPublish(who) && policy.mayStillPublish().test(who);
     }
 
     @Override

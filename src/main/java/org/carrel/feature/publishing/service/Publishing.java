@@ -53,6 +53,26 @@ public interface Publishing {
     /// reveal the app's secrets, such as a change to its code or variables.
     PublishedApp findOwned(Actor actor, String name) throws PublishRefusal;
 
+    /// Repeats the decision of [#find] for an open request.
+    default boolean maySee(Principal who, String guid) {
+        return managed(who).stream().anyMatch(app -> app.guid().equals(guid));
+    }
+
+    /// Repeats the decision of [#findChangeable] for an open request.
+    default boolean mayChange(Principal who, String guid) {
+        return maySee(who, guid) && (who.isAdmin() || mayPublish(who));
+    }
+
+    /// Repeats the decision of [#findOwned] for an open request.
+    default boolean mayUpload(Actor actor, String name) {
+        try {
+            findOwned(actor, name);
+            return true;
+        } catch (PublishRefusal _) {
+            return false;
+        }
+    }
+
     /// Records in the audit log that the user changed one of the app's settings.
     void auditChange(Actor actor, PublishedApp app, String name, Object value);
 

@@ -213,6 +213,7 @@ public record PublishedResources(
 
     private Answer upload(ApiCall call) throws PublishRefusal, IOException, InterruptedException {
         PublishedApp app = requireApp(call);
+        call.recheckWith(who -> publishing.mayUpload(new Publishing.Actor(who, call.head()), app.guid()));
         AppVersion version =
                 publishing.upload(caller(call), app.guid(), call.request().body(publishing.maxBundleBytes()));
         return ApiCall.json(201, PublishedMapper.version(app, version));

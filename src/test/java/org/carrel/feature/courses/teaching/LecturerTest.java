@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.registry.UserService;
 import org.carrel.base.http.Answer;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.access.CourseAction;
 import org.carrel.domain.access.CourseRole;
 import org.carrel.domain.app.App;
@@ -25,9 +27,12 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.CourseResources;
+import org.carrel.feature.courses.CourseStore;
+import org.carrel.feature.courses.model.CourseRecord;
 import org.carrel.feature.users.UserInvitations;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.MergeLaws;
+import org.carrel.support.Stores;
 import org.carrel.support.TestRequest;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.RestApiFixture;
@@ -64,6 +69,20 @@ class LecturerTest {
         assertThat(users.user(S1).orElseThrow().groups()).containsExactly(Rosters.groupOf(course));
         assertThat(status("lea", "DELETE", "")).isEqualTo(204);
         assertThat(users.user(S1).orElseThrow().groups()).isEmpty();
+    }
+
+    @Test
+    void the_group_of_a_deleted_course_is_emptied_and_other_groups_stay() throws Exception {
+        ReplicatedMap<CourseRecord> courses = Stores.map(CourseStore.TYPE);
+        DeletedCourseGroups task = new DeletedCourseGroups(users, () -> true);
+        AtomicBoolean isRequested = new AtomicBoolean();
+        task.subscribe(courses, api.registered.registry.records(), () -> isRequested.set(true));
+        courses.enforce("old", _ -> CourseRecord.EMPTY.delete(courses.writer()));
+        assertThat(isRequested.getAndSet(false)).isTrue();
+        fixture.addUser("s1", Rosters.groupOf("old"), Rosters.groupOf(course), "staff");
+        assertThat(isRequested).isTrue();
+        task.run();
+        assertThat(users.user(S1).orElseThrow().groups()).containsOnly(Rosters.groupOf(course), "staff");
     }
 
     @Test

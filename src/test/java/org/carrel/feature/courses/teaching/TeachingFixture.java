@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.carrel.auth.file.PasswordHash;
+import org.carrel.auth.registry.CombinedUsers;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.RequestId;
 import org.carrel.domain.access.CourseRole;
@@ -59,7 +60,7 @@ public final class TeachingFixture {
                 new EnrollmentStore(Stores.map(EnrollmentStore.TYPE), users.registry),
                 () -> settings,
                 agent,
-                users.users.file().or(users.registry),
+                new CombinedUsers(users.users.file(), users.registry),
                 users.registry);
         service = new EnrollmentService(rosters, users.users.service(), audit);
         RosterResources imports = new RosterResources(

@@ -202,7 +202,7 @@ final class PublishingFixture implements AutoCloseable {
                     this,
                     deployments,
                     agent,
-                    new PublishedApps.Policy(rules, () -> true, pathMode),
+                    new PublishedApps.Policy(rules, _ -> true, () -> true, pathMode),
                     audit::add,
                     clock));
         }
