@@ -18,8 +18,12 @@ public final class TarGz {
     }
 
     public TarGz file(String name, String text) throws IOException {
+        return entry(name, TarConstants.LF_NORMAL, text);
+    }
+
+    public TarGz entry(String name, byte type, String text) throws IOException {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        header(name, TarConstants.LF_NORMAL, content.length, "");
+        header(name, type, content.length, "");
         to.write(content);
         return zeros(-content.length & 511);
     }

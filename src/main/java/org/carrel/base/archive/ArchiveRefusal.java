@@ -12,11 +12,19 @@ public final class ArchiveRefusal extends IOException {
         DISK_FULL
     }
 
+    private static final int MAX_SHOWN_LENGTH = 120;
+
     private final Reason reason;
 
     ArchiveRefusal(Reason reason, String message) {
         super(message);
         this.reason = reason;
+    }
+
+    static ArchiveRefusal invalidEntry(String name, String reason) {
+        String shown =
+                name.substring(0, Math.min(name.length(), MAX_SHOWN_LENGTH)).replaceAll("\\p{Cntrl}", "?");
+        return new ArchiveRefusal(Reason.INVALID_ENTRY, "\"" + shown + "\" in the archive " + reason);
     }
 
     static ArchiveRefusal tooLarge(long maxBytes) {

@@ -2,7 +2,6 @@ package org.carrel.base.archive;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,9 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
-import org.carrel.base.BulkInputStream;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.file.WriteFault;
@@ -29,10 +26,6 @@ public final class TarArchive {
 
     private static final int MAX_NAME_LENGTH = 1024;
     private static final int MAX_DEPTH = 64;
-    /// The maximum size of an entry's headers. The tar library would otherwise buffer as much as the archive
-    /// declares.
-    private static final int MAX_HEADER_BYTES = 64 << 10;
-    private static final int MAX_SHOWN_LENGTH = 120;
 
     private final long maxBytes;
     private final Visitor visitor;
@@ -83,30 +76,26 @@ public final class TarArchive {
 
     private void read(Path archive) throws IOException {
         try (InputStream file = Files.newInputStream(archive);
-                LimitedInputStream plain = new LimitedInputStream(new GZIPInputStream(file, 64 << 10));
-                TarArchiveInputStream tar = new TarArchiveInputStream(plain, "UTF-8")) {
-            for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
-                String path = validate(entry);
-                plain.remaining = entry.getSize() + MAX_HEADER_BYTES;
-                visitor.entry(path, entry, tar);
-                tar.transferTo(OutputStream.nullOutputStream());
-                plain.remaining = MAX_HEADER_BYTES;
-            }
+                TarReader tar = new TarReader(new GZIPInputStream(file, 64 << 10))) {
+            for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry())
+                visitor.entry(validate(entry), entry, tar);
         }
     }
 
     private String validate(TarArchiveEntry entry) throws ArchiveRefusal {
         String name = entry.getName();
         if (entry.isSymbolicLink() || entry.isLink())
-            throw refusal(name, "is a link; replace the link with the file itself");
-        if (!entry.isDirectory() && !isRegularFile(entry)) throw refusal(name, "is not a regular file or a directory");
+            throw ArchiveRefusal.invalidEntry(name, "is a link; replace the link with the file itself");
+        if (!entry.isDirectory() && !isRegularFile(entry))
+            throw ArchiveRefusal.invalidEntry(name, "is not a regular file or a directory");
         List<String> parts = Stream.of(name.split("/"))
                 .filter(part -> !part.isEmpty() && !part.equals("."))
                 .toList();
         if (name.startsWith("/") || parts.contains("..") || parts.isEmpty() && !entry.isDirectory())
-            throw refusal(name, "is outside the app's directory; move the file into that directory");
+            throw ArchiveRefusal.invalidEntry(
+                    name, "is outside the app's directory; move the file into that directory");
         if (name.length() > MAX_NAME_LENGTH || parts.size() > MAX_DEPTH || name.indexOf('\0') >= 0)
-            throw refusal(name, "has a path that is too long or invalid");
+            throw ArchiveRefusal.invalidEntry(name, "has a path that is too long or invalid");
         count(parts);
         if (entry.getSize() > maxBytes - bytes) throw ArchiveRefusal.tooLarge(maxBytes);
         bytes += entry.getSize();
@@ -115,7 +104,7 @@ public final class TarArchive {
 
     private static boolean isRegularFile(TarArchiveEntry entry) {
         byte type = entry.getLinkFlag();
-        return (type == TarConstants.LF_NORMAL || type == TarConstants.LF_OLDNORM) && !entry.isSparse();
+        return type == TarConstants.LF_NORMAL || type == TarConstants.LF_OLDNORM;
     }
 
     /// Counts an entry toward the limit, including the parent directories that its path implies.
@@ -129,34 +118,5 @@ public final class TarArchive {
             throw new ArchiveRefusal(
                     ArchiveRefusal.Reason.TOO_MANY_ENTRIES,
                     "the archive contains more than 100,000 files; remove the files that the app does not need");
-    }
-
-    private static ArchiveRefusal refusal(String name, String reason) {
-        String shown =
-                name.substring(0, Math.min(name.length(), MAX_SHOWN_LENGTH)).replaceAll("\\p{Cntrl}", "?");
-        return new ArchiveRefusal(ArchiveRefusal.Reason.INVALID_ENTRY, "\"" + shown + "\" in the archive " + reason);
-    }
-
-    /// A stream that fails once `remaining` bytes have been read.
-    private static final class LimitedInputStream extends BulkInputStream {
-        private final InputStream from;
-        private long remaining = MAX_HEADER_BYTES;
-
-        LimitedInputStream(InputStream from) {
-            this.from = from;
-        }
-
-        @Override
-        public int read(byte[] into, int offset, int length) throws IOException {
-            if (remaining <= 0) throw new IOException("the archive contains a tar header that is too long");
-            int read = from.read(into, offset, length);
-            remaining -= Math.max(read, 0);
-            return read;
-        }
-
-        @Override
-        public void close() throws IOException {
-            from.close();
-        }
     }
 }

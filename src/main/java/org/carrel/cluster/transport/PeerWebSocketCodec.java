@@ -1,6 +1,8 @@
 package org.carrel.cluster.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,6 +13,7 @@ import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.concurrent.PromiseCombiner;
+import org.jspecify.annotations.Nullable;
 
 /// Carries a byte stream in binary WebSocket frames. Frame and message boundaries have no meaning, because proxies may
 /// split and merge frames. A text frame shows that the other end is not a Carrel node.
@@ -22,6 +25,8 @@ final class PeerWebSocketCodec extends ChannelDuplexHandler {
     static final int MAX_FRAME_BYTES = 64 * 1024;
 
     static final String PROTOCOL = "carrel-door";
+
+    private byte @Nullable [] pendingPong;
 
     /// Adds the codec to a pipeline that already has a WebSocket decoder and encoder.
     static void install(Channel channel) {
@@ -35,7 +40,11 @@ final class PeerWebSocketCodec extends ChannelDuplexHandler {
         switch (message) {
             case BinaryWebSocketFrame bytes -> forward(context, bytes.content());
             case ContinuationWebSocketFrame bytes -> forward(context, bytes.content());
-            case PingWebSocketFrame ping -> context.writeAndFlush(new PongWebSocketFrame(ping.content()));
+            case PingWebSocketFrame ping -> {
+                pendingPong = ByteBufUtil.getBytes(ping.content());
+                ping.release();
+                sendPong(context);
+            }
             case PongWebSocketFrame pong -> pong.release();
             case WebSocketFrame other -> {
                 // This is a close frame or a text frame.
@@ -44,6 +53,21 @@ final class PeerWebSocketCodec extends ChannelDuplexHandler {
             }
             default -> context.fireChannelRead(message);
         }
+    }
+
+    /// Answers only the latest ping while the peer is not reading, so that pongs cannot fill the memory. Source:
+    /// RFC 6455 5.5.3.
+    private void sendPong(ChannelHandlerContext context) {
+        byte[] payload = pendingPong;
+        if (payload == null || !context.channel().isWritable()) return;
+        pendingPong = null;
+        context.writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(payload)));
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        sendPong(context);
+        context.fireChannelWritabilityChanged();
     }
 
     private static void forward(ChannelHandlerContext context, ByteBuf bytes) {

@@ -23,6 +23,8 @@ public final class AgeInputStream extends BulkInputStream {
     private byte[] plaintext = new byte[0];
     private int read;
     private boolean isLastChunk;
+    /// Every later read must fail too, because `GZIPInputStream` ignores an error that follows its trailer.
+    private boolean isDamaged;
 
     /// The kind of secret that is needed to decrypt a file.
     public enum Kind {
@@ -34,10 +36,7 @@ public final class AgeInputStream extends BulkInputStream {
     /// @param input a stream positioned at the start of the file; this method does not close it
     /// @throws IOException if the file is not in the age format
     public static Kind kind(InputStream input) throws IOException {
-        return Header.read(AgeArmorDecoder.decodeIfArmored(input)).stanzas().stream()
-                        .anyMatch(stanza -> stanza.kind().equals("scrypt"))
-                ? Kind.PASSPHRASE
-                : Kind.SECRET_KEY;
+        return Header.read(AgeArmorDecoder.decodeIfArmored(input)).usesPassphrase() ? Kind.PASSPHRASE : Kind.SECRET_KEY;
     }
 
     /// @param file a stream positioned at the start of the file; it is closed when this stream is closed
@@ -95,7 +94,13 @@ public final class AgeInputStream extends BulkInputStream {
             return line.toString();
         }
 
+        boolean usesPassphrase() {
+            return stanzas.stream().anyMatch(stanza -> stanza.kind().equals("scrypt"));
+        }
+
         byte[] fileKey(AgeIdentity identity) throws IOException {
+            // The age format forbids this, and each scrypt stanza could take seconds.
+            if (usesPassphrase() && stanzas.size() > 1) throw damagedFile();
             try {
                 for (AgeStanza stanza : stanzas) {
                     Optional<byte[]> key = identity.unwrap(stanza);
@@ -120,6 +125,7 @@ public final class AgeInputStream extends BulkInputStream {
     public int read(byte[] into, int offset, int length) throws IOException {
         if (length == 0) return 0;
         while (read == plaintext.length) {
+            if (isDamaged) throw damagedFile();
             if (isLastChunk) return -1;
             decryptNextChunk();
         }
@@ -133,12 +139,13 @@ public final class AgeInputStream extends BulkInputStream {
         byte[] next = ciphertext.length == AgeChunkCipher.CIPHERTEXT_BYTES
                 ? input.readNBytes(AgeChunkCipher.CIPHERTEXT_BYTES)
                 : new byte[0];
-        isLastChunk = next.length == 0;
         try {
-            plaintext = chunks.processNext(ciphertext, ciphertext.length, isLastChunk);
+            plaintext = chunks.processNext(ciphertext, ciphertext.length, next.length == 0);
         } catch (GeneralSecurityException changed) {
+            isDamaged = true;
             throw damagedFile();
         }
+        isLastChunk = next.length == 0;
         read = 0;
         ciphertext = next;
     }

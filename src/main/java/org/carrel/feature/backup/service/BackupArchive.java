@@ -18,6 +18,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.carrel.base.BulkInputStream;
 import org.carrel.base.Digests;
 import org.carrel.base.json.Json;
+import org.carrel.base.json.RequiredFields;
 
 /// The layout of a backup, and the code that reads it. A backup is a gzipped tar archive with these entries:
 ///
@@ -30,6 +31,7 @@ import org.carrel.base.json.Json;
 ///
 /// Parts are split into pieces because tar needs an entry's size in advance, and the size of a home is not known until
 /// it has been read. Extracting to standard output joins the pieces: `tar xzOf FILE n1/homes/ada.tar | tar t`.
+@RequiredFields
 public final class BackupArchive {
     /// The version of the backup format. Formats 1 and 2 have the same layout. The number was raised so that old
     /// Carrel releases, which have no replicated store, refuse the backup.
@@ -43,19 +45,32 @@ public final class BackupArchive {
 
     /// @param format the version of this layout
     /// @param made   when the backup was started
-    public record Manifest(int format, Instant made, List<NodeEntry> nodes) {}
+    public record Manifest(int format, Instant made, List<NodeEntry> nodes) {
+        public Manifest {
+            nodes = List.copyOf(nodes);
+        }
+    }
 
     /// Describes one node in the backup.
     /// @param settings the absolute path of the node's settings file
     /// @param state the absolute path of the node's state directory
     /// @param parts the parts that the node offered, such as `ledger.db`. `Trailer` lists the parts that actually
     ///     arrived
-    public record NodeEntry(String name, String version, String settings, String state, List<String> parts) {}
+    public record NodeEntry(String name, String version, String settings, String state, List<String> parts) {
+        public NodeEntry {
+            parts = List.copyOf(parts);
+        }
+    }
 
     /// The last entry of an archive.
     /// @param parts the parts that were received completely
     /// @param missing a message for each item that is not in the backup
-    public record Trailer(List<CompletePart> parts, List<String> missing) {}
+    public record Trailer(List<CompletePart> parts, List<String> missing) {
+        public Trailer {
+            parts = List.copyOf(parts);
+            missing = List.copyOf(missing);
+        }
+    }
 
     /// A part of the backup that arrived completely.
     /// @param name the node name and the part name, such as `n1/ledger.db`

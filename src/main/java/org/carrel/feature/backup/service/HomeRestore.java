@@ -48,7 +48,8 @@ public final class HomeRestore {
         private final Map<Owner, List<Directory>> directories = new HashMap<>();
 
         public void add(NodeName node, Owner owner, long bytes, InputStream tar) throws IOException {
-            TarArchiveInputStream entries = Tarballs.reader(tar);
+            // A home may contain sparse files, which `Tarballs.reader` rejects.
+            TarArchiveInputStream entries = new TarArchiveInputStream(tar);
             entries.getNextEntry(); // Skip the entry for the directory itself.
             boolean hasFiles = entries.getNextEntry() != null;
             directories.computeIfAbsent(owner, _ -> new ArrayList<>()).add(new Directory(node, hasFiles ? bytes : 0));

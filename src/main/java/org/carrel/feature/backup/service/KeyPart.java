@@ -39,7 +39,7 @@ public record KeyPart(Map<String, byte[]> files) implements BackupPart {
         Map<String, byte[]> files = new HashMap<>();
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
             String name = entry.getName();
-            if (!name.matches("[a-z.]{1,20}") || entry.getSize() > MAX_FILE_BYTES)
+            if (!name.matches("[a-z][a-z.]{0,19}") || entry.getSize() > MAX_FILE_BYTES)
                 throw new IOException("the archive is damaged: " + name + " is not a valid cluster key file");
             files.put(name, tar.readAllBytes());
         }

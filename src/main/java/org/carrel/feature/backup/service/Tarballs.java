@@ -10,6 +10,7 @@ import java.time.temporal.ChronoUnit;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.carrel.base.archive.TarReader;
 
 /// The tar options of all archives in a backup: UTF-8 names, and POSIX extended headers for long names and large files.
 final class Tarballs {
@@ -24,7 +25,7 @@ final class Tarballs {
     }
 
     static TarArchiveInputStream reader(InputStream from) {
-        return new TarArchiveInputStream(from, StandardCharsets.UTF_8.name());
+        return new TarReader(from);
     }
 
     /// Adds a file that only its owner may read.

@@ -8,6 +8,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.carrel.cluster.transport.StreamSocketAdapter;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ final class QapWebSocketCodec extends ChannelDuplexHandler implements StreamSock
     private final QapMessageBoundaries messages = new QapMessageBoundaries();
     private boolean messageStarted;
     private boolean closing;
+    private byte @Nullable [] pendingPong;
 
     private @Nullable ChannelHandlerContext handlerContext;
     private @Nullable ScheduledFuture<?> pings;
@@ -188,9 +190,8 @@ final class QapWebSocketCodec extends ChannelDuplexHandler implements StreamSock
         inPayload = false;
         switch (header[0] & 0x0f) {
             case PING -> {
-                if (!closing)
-                    context.writeAndFlush(
-                            frame(context, FIN | PONG, controlLength).writeBytes(control, 0, controlLength));
+                pendingPong = Arrays.copyOf(control, controlLength);
+                sendPong(context);
             }
             case CLOSE -> {
                 closed = true;
@@ -200,6 +201,21 @@ final class QapWebSocketCodec extends ChannelDuplexHandler implements StreamSock
                 // A pong or an empty data frame needs no action.
             }
         }
+    }
+
+    /// Answers only the latest ping while the client is not reading, so that pongs cannot fill the memory. Source:
+    /// RFC 6455 5.5.3.
+    private void sendPong(ChannelHandlerContext context) {
+        byte[] payload = pendingPong;
+        if (payload == null || closing || !context.channel().isWritable()) return;
+        pendingPong = null;
+        context.writeAndFlush(frame(context, FIN | PONG, payload.length).writeBytes(payload));
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        sendPong(context);
+        context.fireChannelWritabilityChanged();
     }
 
     private void abort(ChannelHandlerContext context, int code) {

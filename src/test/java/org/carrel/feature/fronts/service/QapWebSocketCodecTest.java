@@ -96,6 +96,15 @@ class QapWebSocketCodecTest {
         assertThat(channel.isActive()).as("an answer may still be on its way").isTrue();
     }
 
+    @Test
+    void a_client_that_was_not_reading_gets_one_pong_for_its_latest_ping() {
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        channel.writeInbound(Unpooled.wrappedBuffer(frame(0x89, new byte[] {1}), frame(0x89, new byte[] {2})));
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+        channel.runPendingTasks();
+        assertThat(written()).isEqualTo(new byte[] {(byte) 0x8a, 1, 2});
+    }
+
     // ---- to the client
 
     @Test
