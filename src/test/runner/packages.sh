@@ -29,6 +29,7 @@ full|libstatistics-r-io-perl|test -e /usr/share/perl5/Statistics/R/IO/Rserve.pm|
 full|nginx|test -x /usr/sbin/nginx|a reverse proxy in front of Carrel
 full|haproxy|test -x /usr/sbin/haproxy|a reverse proxy in front of Carrel
 full|apache2-bin|test -x /usr/sbin/apache2|a reverse proxy in front of Carrel
+full|age|test -x /usr/bin/age|opening a backup without Carrel
 full|strace|have strace|counting the system calls of a request
 full|python3-pip|test -d /usr/lib/python3/dist-packages/pip|personal Python packages
 full|python3-django|test -d /usr/lib/python3/dist-packages/django|a Python web app

@@ -388,6 +388,9 @@ scenario_tutorial() { need_dist && need_packages pebble && script src/test/packa
 # Set up a server with three commands on a fresh Debian 12, and add two machines with one command each.
 scenario_setup() { need_dist && need_packages pebble && script src/test/package/setup "$CACHE/debian"; }
 
+# Fuzz each of Carrel's own parsers for ten minutes. Select some with parsers=http1,age.
+scenario_fuzz() { junit ParserFuzzTest parsers=all "seconds=$(size 600 10)"; }
+
 # Build Carrel without courses, without pools and without notices, and run each demo.
 scenario_feature_removal() { junit FeatureRemovalTest; }
 

@@ -14,13 +14,17 @@ public final class Allocations {
         void run() throws E;
     }
 
+    public static long soFar() {
+        return THREADS.getCurrentThreadAllocatedBytes();
+    }
+
     /// Runs the work ten times and returns the lowest count, which leaves out class loading and the resizing of tables.
     public static <E extends Exception> long of(Work<E> work) throws E {
         long lowest = Long.MAX_VALUE;
         for (int i = 0; i < 10; i++) {
-            long before = THREADS.getCurrentThreadAllocatedBytes();
+            long before = soFar();
             work.run();
-            lowest = Math.min(lowest, THREADS.getCurrentThreadAllocatedBytes() - before);
+            lowest = Math.min(lowest, soFar() - before);
         }
         return lowest;
     }

@@ -47,6 +47,7 @@ public @interface Needs {
         GIT("Git"),
         SSH_SERVER("dropbear and ssh"),
         RSYNC("rsync"),
+        AGE("age"),
         STRACE("strace"),
         POSTGRES("the PostgreSQL server programs"),
         SLAPD("the OpenLDAP server"),

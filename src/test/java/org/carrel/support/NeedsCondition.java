@@ -73,6 +73,7 @@ final class NeedsCondition implements ExecutionCondition {
             case GIT -> exists("/usr/bin/git");
             case SSH_SERVER -> exists("/usr/sbin/dropbear") && exists("/usr/bin/ssh");
             case RSYNC -> exists("/usr/bin/rsync");
+            case AGE -> exists("/usr/bin/age");
             case STRACE -> exists("/usr/bin/strace");
             case POSTGRES -> Postgres.isInstalled();
             case PEBBLE -> exists(Pebble.PROGRAM);

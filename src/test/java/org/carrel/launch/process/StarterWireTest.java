@@ -63,7 +63,7 @@ class StarterWireTest {
             false,
             Optional.of(ACCOUNT));
 
-    private static final List<Request> REQUESTS = List.of(
+    static final List<Request> REQUESTS = List.of(
             new Request.Start(JOB),
             new Request.SendSignal(Signal.KILL, IDENTITY),
             new Request.MarkReady(IDENTITY),
@@ -112,7 +112,7 @@ class StarterWireTest {
             new Request.PrepareSleep(),
             new Request.Sleep());
 
-    private static final List<Response> RESPONSES = List.of(
+    static final List<Response> RESPONSES = List.of(
             new Response.Done(),
             new Response.CheckedFolder(FolderCheck.Result.PROTECTED),
             new Response.MeasuredFolder(5),

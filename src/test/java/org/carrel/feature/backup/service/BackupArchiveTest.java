@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,10 +25,17 @@ import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.backup.age.AgeKey;
+import org.carrel.feature.backup.age.AgeOutputStream;
+import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.model.Completeness;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
+import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests backups of an in-memory node, including failures during the backup.
 class BackupArchiveTest {
@@ -189,6 +199,32 @@ class BackupArchiveTest {
                         .missing())
                 .hasSize(ClusterBackup.MAX_MISSING + 1)
                 .endsWith("39000 more items were not backed up");
+    }
+
+    /// Uses the pipeline in docs/guide/backup.md. `script` supplies the terminal on which age asks for a passphrase.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Needs(Needs.Thing.AGE)
+    void the_real_age_and_tar_open_a_backup(boolean usesKey, @TempDir Path directory) throws Exception {
+        AgeKey key = AgeKey.generate();
+        Path secret = Files.writeString(directory.resolve("secret"), (usesKey ? key.secretText() : "thé vert") + "\n");
+        AgeRecipient recipient =
+                usesKey ? AgeRecipient.of(key.publicText()) : AgeRecipient.ofPassphrase("thé vert".toCharArray());
+        try (OutputStream file = new AgeOutputStream(Files.newOutputStream(directory.resolve("lab.age")), recipient)) {
+            file.write(backup(new ArrayList<>()));
+        }
+        String pipeline =
+                "age -d %s lab.age | tar xzO %s/homes/ada.tar > ada.tar".formatted(usesKey ? "-i secret" : "", NODE);
+
+        Process shell = new ProcessBuilder("timeout", "120", "script", "-qec", pipeline, "/dev/null")
+                .directory(directory.toFile())
+                .redirectInput(secret.toFile())
+                .redirectErrorStream(true)
+                .start();
+
+        String output = shell.inputReader().readAllAsString();
+        assertThat(shell.waitFor()).as(output).isZero();
+        assertThat(Files.readAllBytes(directory.resolve("ada.tar"))).isEqualTo(parts.get("homes/ada.tar"));
     }
 
     @Test
