@@ -33,6 +33,7 @@ export function appUse(action) {
   const summary = h("p.summary", { role: "status" });
   const present = h("section", { "aria-labelledby": "present" });
   const failed = h("section", { "aria-labelledby": "failed", hidden: true });
+  const outdated = h("section", { "aria-labelledby": "outdated", hidden: true });
   const history = h("a", {}, t("app.history"));
   const written = h("section", { "aria-labelledby": "written", hidden: true });
 
@@ -50,6 +51,8 @@ export function appUse(action) {
     const files = await get(path);
     written.hidden = files.items.length + files.unreachable.length === 0;
     if (!written.hidden) await (await import("./writtenfiles.js")).showWrittenFiles(written, path, files);
+    outdated.hidden = !files.changedOriginals?.length;
+    if (!outdated.hidden) (await import("./writtenfiles.js")).showChangedOriginals(outdated, files.changedOriginals);
     return live.filter(isUse);
   }
 
@@ -71,7 +74,7 @@ export function appUse(action) {
     fill(failed, h("h2", { id: "failed" }, t("app.failed")), h("ul.troubles", {}, failures.slice(0, FAILURES_SHOWN).map(failure)));
   }
 
-  return { summary, parts: [present, failed, written, h("p", {}, history)], load };
+  return { summary, parts: [outdated, present, failed, written, h("p", {}, history)], load };
 }
 
 /** @param {Session} session */

@@ -49,6 +49,10 @@ public interface Node {
     /// version does not support working copies, calls on the result fail.
     WrittenFiles writtenFiles() throws IOException;
 
+    /// Returns some of the app's files that have changed since a running session on the node made its working copy.
+    /// The call fails on Carrel 0.10.0 and earlier.
+    List<String> changedOriginals(AppId app) throws IOException, InterruptedException;
+
     /// Starts or stops draining the node. Existing sessions keep running.
     void drain(boolean on) throws IOException, InterruptedException;
 

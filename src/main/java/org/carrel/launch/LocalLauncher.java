@@ -5,9 +5,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 /// A launcher whose sessions' files are on this machine, under the same paths for the app and for Carrel.
 
@@ -29,6 +31,12 @@ public interface LocalLauncher extends Launcher, StartupFiles {
     /// this file in the format of `collect.pl`. The agent may read and truncate the file.
     default Optional<Path> writtenFiles(SessionId id) {
         return Optional.empty();
+    }
+
+    /// Returns some of the app's files that have changed since the running session made its working copy. The paths are
+    /// relative, and the session can forge them.
+    default List<String> changedOriginals(Handle handle) throws IOException {
+        return List.of();
     }
 
     default Endpoint socket(SessionId id) {

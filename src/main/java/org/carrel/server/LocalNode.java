@@ -81,6 +81,11 @@ final class LocalNode implements Node {
     }
 
     @Override
+    public List<String> changedOriginals(AppId app) {
+        return agent.changedOriginals(app);
+    }
+
+    @Override
     public WrittenFiles writtenFiles() {
         return agent.writtenFiles();
     }

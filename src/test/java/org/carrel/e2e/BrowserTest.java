@@ -12,10 +12,12 @@ import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.FilePayload;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.carrel.support.Await;
 import org.carrel.support.ConsoleErrors;
@@ -281,6 +283,30 @@ class BrowserTest {
             try (FileSystem zip = FileSystems.newFileSystem(download)) {
                 assertThat(zip.getPath("answers.csv")).hasContent("word\nstart\nmarked");
             }
+        }
+    }
+
+    @Test
+    @Needs(Needs.Thing.ROOT)
+    void managers_are_informed_while_a_session_runs_in_an_outdated_copy() throws Exception {
+        TestApp.install(carrel, "apps/survey", "edited", settings -> settings);
+        try (BrowserContext context = console.watch(demo.newVisitor())) {
+            Page ben = context.newPage();
+            PortalSignInSteps.signIn(ben, carrel, "ben");
+            ben.navigate(carrel.portal() + "/app/edited");
+            assertThat(ben.locator("#echo")).containsText("word start", containsWithin());
+            String session = ben.url().replaceAll("http://(\\w+).*", "$1");
+            Callable<Boolean> hasAlert =
+                    () -> carrel.get("admin", "/api/v1/troubles").toString().contains("working-copy: false");
+
+            Files.writeString(carrel.apps().resolve("edited/answers.csv"), "word\nedited\n");
+
+            Await.until("the alert is raised", Duration.ofMinutes(1), hasAlert::call);
+            ben.navigate(carrel.portal() + "/apps/edited");
+            for (String text : List.of("answers.csv", "working-copy: false"))
+                assertThat(ben.locator("[aria-labelledby=outdated]")).containsText(text, containsWithin());
+            carrel.send("ben", "DELETE", "/api/v1/sessions/" + session, "");
+            Await.until("the alert clears", Duration.ofMinutes(1), () -> !hasAlert.call());
         }
     }
 

@@ -78,6 +78,11 @@ public class FakeNode implements Node, NodeLedger, NodeConnections {
     }
 
     @Override
+    public List<String> changedOriginals(AppId app) throws IOException {
+        throw new IOException("the node does not know this call");
+    }
+
+    @Override
     public WrittenFiles writtenFiles() throws IOException {
         throw unreachable();
     }

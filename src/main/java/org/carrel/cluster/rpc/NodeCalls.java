@@ -65,6 +65,12 @@ final class NodeCalls {
             RemoteWrittenFiles.PieceRequest.class,
             RemoteWrittenFiles.Piece.class,
             NodeServer::writtenPiece);
+    static final NodeCall<RemoteWrittenFiles.ChangesRequest, RemoteWrittenFiles.Changes> CHANGED_ORIGINALS =
+            fromGateways(
+                    "/v1/changed-originals",
+                    RemoteWrittenFiles.ChangesRequest.class,
+                    RemoteWrittenFiles.Changes.class,
+                    NodeServer::changedOriginals);
 
     // Node administration
 

@@ -120,6 +120,11 @@ public final class NodeServer implements PeerCallRegistry, AutoCloseable {
         return new RemoteWrittenFiles.Reports(node.writtenFiles().reports(request.app(), request.before()));
     }
 
+    RemoteWrittenFiles.Changes changedOriginals(Peer peer, RemoteWrittenFiles.ChangesRequest request)
+            throws IOException, InterruptedException {
+        return new RemoteWrittenFiles.Changes(node.changedOriginals(new AppId(request.app())));
+    }
+
     RemoteWrittenFiles.Piece writtenPiece(Peer peer, RemoteWrittenFiles.PieceRequest request)
             throws IOException, InterruptedException {
         return new RemoteWrittenFiles.Piece(

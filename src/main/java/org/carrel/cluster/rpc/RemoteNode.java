@@ -130,6 +130,11 @@ public final class RemoteNode implements Node {
     }
 
     @Override
+    public List<String> changedOriginals(AppId app) throws IOException, InterruptedException {
+        return new RemoteWrittenFiles(this).changedOriginals(app);
+    }
+
+    @Override
     public WrittenFiles writtenFiles() {
         return new RemoteWrittenFiles(this);
     }

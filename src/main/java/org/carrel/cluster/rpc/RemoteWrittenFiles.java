@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.carrel.base.json.RequiredFields;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.WrittenFiles;
 import org.carrel.web.api.WrittenFilesInfo.Report;
@@ -24,6 +25,17 @@ record RemoteWrittenFiles(RemoteNode node) implements WrittenFiles {
 
     @RequiredFields
     record Piece(byte[] bytes) {}
+
+    @RequiredFields
+    record ChangesRequest(String app) {}
+
+    @RequiredFields
+    record Changes(List<String> paths) {}
+
+    List<String> changedOriginals(AppId app) throws IOException, InterruptedException {
+        return node.call(NodeCalls.CHANGED_ORIGINALS, new ChangesRequest(app.value()), TIMEOUT)
+                .paths();
+    }
 
     @Override
     public List<Report> reports(String app, Instant before) throws IOException, InterruptedException {

@@ -313,6 +313,14 @@ final class LocalProcessControl implements ProcessControl {
     }
 
     @Override
+    public List<String> changedOriginals(SessionLeader identity) throws IOException {
+        requireSessionProcess(identity);
+        SessionDirectory session = SessionDirectory.of(directories, identity.id());
+        if (!session.uid().equals(OptionalInt.of(identity.uid()))) return List.of();
+        return ChangedOriginals.find(session.tmp(), apart ? OptionalInt.of(identity.uid()) : OptionalInt.empty());
+    }
+
+    @Override
     public void sweep(SessionLeader identity, String pathPrefix) throws IOException {
         requireSessionProcess(identity);
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, identity.id());

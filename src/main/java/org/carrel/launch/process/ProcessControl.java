@@ -77,6 +77,9 @@ interface ProcessControl extends AutoCloseable {
     /// @param directories the path prefix of the directories; see `ForkingServers.sweep`
     void sweep(SessionLeader identity, String directories) throws IOException;
 
+    /// See `LocalLauncher.changedOriginals`.
+    List<String> changedOriginals(SessionLeader identity) throws IOException;
+
     /// Runs a Slurm command as the user; see `SlurmRunner.runAs`.
     SlurmRunner.Output runSlurm(UserId user, SlurmCommand command)
             throws IOException, LaunchException, InterruptedException;

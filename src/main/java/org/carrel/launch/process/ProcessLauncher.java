@@ -314,6 +314,11 @@ public final class ProcessLauncher
     }
 
     @Override
+    public List<String> changedOriginals(Handle handle) throws IOException {
+        return processControl.changedOriginals(SessionLeader.of(handle));
+    }
+
+    @Override
     public Path sockets(SessionId id) {
         return directories.socketDirectory(id);
     }

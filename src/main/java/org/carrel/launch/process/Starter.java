@@ -247,6 +247,8 @@ final class Starter implements AutoCloseable {
                 new Response.WorkspaceReport(processControl.runWorkspaceScript(uid, action));
             case Request.Children(var identity) -> new Response.FoundChildren(processControl.children(identity));
             case Request.EndChild(var identity, var connection) -> done(() -> processControl.end(identity, connection));
+            case Request.CompareCopy(var identity) ->
+                new Response.FoundChanges(processControl.changedOriginals(identity));
             case Request.Sweep(var identity, var directories) ->
                 done(() -> processControl.sweep(identity, directories));
             case Request.CreateDirectories(var id, var home, var files) ->

@@ -156,6 +156,12 @@ final class StarterClient implements ProcessControl {
     }
 
     @Override
+    public List<String> changedOriginals(SessionLeader identity) throws IOException {
+        return starter.ask(new Request.CompareCopy(identity), Response.FoundChanges.class)
+                .paths();
+    }
+
+    @Override
     public void sweep(SessionLeader identity, String directories) throws IOException {
         starter.run(new Request.Sweep(identity, directories));
     }

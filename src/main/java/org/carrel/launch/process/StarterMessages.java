@@ -148,6 +148,9 @@ final class StarterMessages {
 
         record EndChild(SessionLeader identity, long connection) implements Request {}
 
+        /// The response is `FoundChanges`.
+        record CompareCopy(SessionLeader identity) implements Request {}
+
         record Sweep(SessionLeader identity, String directories) implements Request {}
 
         /// The response is `DirectoriesCreated` or `Refused`.
@@ -255,6 +258,8 @@ final class StarterMessages {
 
         /// @param name the name of the folder that was created in a home, if any
         record Folder(Optional<String> name) implements Response {}
+
+        record FoundChanges(List<String> paths) implements Response {}
 
         /// @param unreadable the files that could not be read; see `HomeFiles.packInUse`
         record Packed(List<String> unreadable) implements Response {

@@ -91,6 +91,7 @@ final class StarterWire {
         CHILDREN,
         END_CHILD,
         SWEEP,
+        COMPARE_COPY,
         CREATE_DIRECTORIES,
         REPLACE_FILE,
         DELETE_ALL_BUT_LOG,
@@ -120,6 +121,7 @@ final class StarterWire {
         FOUND_LOCATIONS,
         MEASURED_RSESSION,
         FOUND_CHILDREN,
+        FOUND_CHANGES,
         DIRECTORIES_CREATED,
         HUNG_FILES,
         STORAGE_PROBLEM,
@@ -261,6 +263,7 @@ final class StarterWire {
                     write(writeEnum(out, RequestType.END_CHILD), identity);
                     out.writeLong(connection);
                 }
+                case Request.CompareCopy(var identity) -> write(writeEnum(out, RequestType.COMPARE_COPY), identity);
                 case Request.Sweep(var identity, var directories) -> {
                     write(writeEnum(out, RequestType.SWEEP), identity);
                     write(out, directories);
@@ -340,6 +343,7 @@ final class StarterWire {
                 new Request.RunWorkspaceScript(in.getInt(), readEnum(in, WorkspaceScript.Action.values()));
             case CHILDREN -> new Request.Children(identity(in));
             case END_CHILD -> new Request.EndChild(identity(in), in.getLong());
+            case COMPARE_COPY -> new Request.CompareCopy(identity(in));
             case SWEEP -> new Request.Sweep(identity(in), text(in));
             case CREATE_DIRECTORIES -> new Request.CreateDirectories(new SessionId(text(in)), homeRequest(in), map(in));
             case REPLACE_FILE -> new Request.ReplaceFile(new SessionId(text(in)), text(in), text(in));
@@ -378,6 +382,8 @@ final class StarterWire {
                     if (use.activity().isPresent()) write(out, use.activity().get());
                 }
                 case Response.WorkspaceReport(var text) -> write(writeEnum(out, ResponseType.WORKSPACE_REPORT), text);
+                case Response.FoundChanges(var paths) ->
+                    writeList(writeEnum(out, ResponseType.FOUND_CHANGES), paths, StarterWire::write);
                 case Response.FoundChildren(var all) ->
                     writeList(writeEnum(out, ResponseType.FOUND_CHILDREN), all, StarterWire::write);
                 case Response.DirectoriesCreated(var runAs) -> {
@@ -429,6 +435,7 @@ final class StarterWire {
                 new Response.MeasuredRSession(
                         new RSession.Use(usage(in), readBoolean(in) ? Optional.of(activity(in)) : Optional.empty()));
             case WORKSPACE_REPORT -> new Response.WorkspaceReport(text(in));
+            case FOUND_CHANGES -> new Response.FoundChanges(list(in, StarterWire::text));
             case FOUND_CHILDREN -> new Response.FoundChildren(list(in, StarterWire::child));
             case DIRECTORIES_CREATED ->
                 new Response.DirectoriesCreated(new ContainerHost.RunAs(

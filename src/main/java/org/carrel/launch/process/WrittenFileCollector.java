@@ -2,10 +2,8 @@ package org.carrel.launch.process;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -95,15 +93,6 @@ record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gat
     }
 
     private static List<String> command(SessionDirectory session, int maxFiles, int maxBytes) throws IOException {
-        try (InputStream script = WrittenFileCollector.class.getResourceAsStream("/launch/process/collect.pl")) {
-            if (script == null) throw new IOException("collect.pl is missing from this Carrel installation");
-            return List.of(
-                    "perl",
-                    "-e",
-                    new String(script.readAllBytes(), StandardCharsets.UTF_8),
-                    session.tmp().toString(),
-                    Integer.toString(maxFiles),
-                    Integer.toString(maxBytes));
-        }
+        return PerlScript.command("collect.pl", session.tmp(), maxFiles, maxBytes);
     }
 }

@@ -79,6 +79,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     private final SessionMonitor sessionMonitor;
     private final GuestMonitor guests;
     private final LogRotation rotation;
+    private final WorkingCopyMonitor workingCopies;
     private final SessionReserver newSessions;
     private final NodeDrain drain;
     private final SessionApps sessionApps;
@@ -238,6 +239,8 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.rotation = new LogRotation(agentContext, viewPublisher);
         sessionMonitor.open();
         rotation.open();
+        this.workingCopies = new WorkingCopyMonitor(agentContext, viewPublisher, appCatalog);
+        workingCopies.open();
         this.services = new ServiceSupervisor(
                 this,
                 metadata,
@@ -304,6 +307,11 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     public WrittenFileStore writtenFiles() {
         return WrittenFileStore.of(agentContext.settings());
+    }
+
+    /// See `Node.changedOriginals`.
+    public List<String> changedOriginals(AppId app) {
+        return workingCopies.changedOriginals(app);
     }
 
     @Override
@@ -414,6 +422,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     ///
     /// - processes or containers that have no session record
     /// - apps whose forked or warm sessions cannot start
+    /// - apps whose sessions run in outdated working copies
     /// - unresponsive file systems
     /// - a lack of memory, and memory limits that are not enforced
     /// - a full disk
@@ -422,6 +431,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                         orphans,
                         parentSupervisor,
                         warmSupervisor,
+                        workingCopies,
                         new HungFileAlerts(agentContext),
                         new MemoryAlerts(agentContext, viewPublisher, appCatalog),
                         agentContext.disk())
@@ -448,6 +458,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         services.close();
         sessionMonitor.close();
         rotation.close();
+        workingCopies.close();
         effectRunner.close();
         eventLoop.close();
         sessionApps.save(current().sessions().values());

@@ -8,11 +8,13 @@ import org.jspecify.annotations.Nullable;
 /// The files that an app's ended sessions wrote to their working copies of the app's directory.
 /// @param unreachable the nodes whose reports are missing
 /// @param older the value to send in the query parameter `before` to get the next page; absent on the last page
+/// @param changedOriginals some of the app's files that have changed since a running session copied them
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record WrittenFilesInfo(
         List<Report> items,
         List<String> unreachable,
-        @Nullable Instant older) {
+        @Nullable Instant older,
+        List<String> changedOriginals) {
     /// The files that one session wrote.
     /// @param files at most 50 of the files
     /// @param count how many files the session wrote

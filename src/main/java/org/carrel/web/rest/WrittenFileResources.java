@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
+import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -59,12 +60,15 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
     private Answer list(ApiCall call) throws InterruptedException {
         Instant before = call.value("before", WrittenFileResources::time).orElse(END_OF_TIME);
         Optional<String> app = managedApp(call);
-        if (app.isEmpty()) return ApiCall.json(200, new WrittenFilesInfo(List.of(), List.of(), null));
-        Nodes.Responses<List<Report>> responses =
-                nodes.all(views.current(), TIMEOUT, node -> node.writtenFiles().reports(app.get(), before));
+        if (app.isEmpty()) return ApiCall.json(200, new WrittenFilesInfo(List.of(), List.of(), null, List.of()));
+        AppId id = new AppId(call.pathParameter("id"));
+        Nodes.Responses<OfNode> responses = nodes.all(
+                views.current(),
+                TIMEOUT,
+                node -> new OfNode(node.writtenFiles().reports(app.get(), before), changedOriginals(node, id)));
         String path = PATH.replace("{id}", call.pathParameter("id"));
         List<Report> reports = responses.answers().entrySet().stream()
-                .flatMap(node -> node.getValue().stream()
+                .flatMap(node -> node.getValue().reports().stream()
                         .filter(report -> SessionId.isWellFormed(report.session()))
                         .map(report -> report.at(path + "/" + node.getKey() + "/" + report.session())))
                 .sorted(Comparator.comparing(Report::endedAt).reversed())
@@ -77,7 +81,23 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
                         responses.unreachable().stream().map(NodeName::value).toList(),
                         reports.size() == WrittenFiles.MAX_REPORTS
                                 ? reports.getLast().endedAt()
-                                : null));
+                                : null,
+                        responses.answers().values().stream()
+                                .flatMap(node -> node.changedOriginals().stream())
+                                .distinct()
+                                .sorted()
+                                .toList()));
+    }
+
+    private record OfNode(List<Report> reports, List<String> changedOriginals) {}
+
+    /// A node that runs 0.10.0 lacks this call, and its reports must still be listed.
+    private static List<String> changedOriginals(Node node, AppId app) throws InterruptedException {
+        try {
+            return node.changedOriginals(app);
+        } catch (IOException olderNode) {
+            return List.of();
+        }
     }
 
     private static Instant time(String text) {

@@ -98,6 +98,7 @@ class StarterWireTest {
             new Request.SignalRSession(Signal.USR2, R),
             new Request.Children(IDENTITY),
             new Request.EndChild(IDENTITY, 77),
+            new Request.CompareCopy(IDENTITY),
             new Request.Sweep(IDENTITY, "rserve/conn"),
             new Request.CreateDirectories(ID, new HomeRequest(ADA, Optional.of(ACCOUNT), true), Map.of("note", "text")),
             new Request.ReplaceFile(ID, "note", "text"),
@@ -138,6 +139,7 @@ class StarterWireTest {
                     new Usage(0, 0, 1),
                     Optional.of(
                             new Activity(true, false, Optional.of(Instant.ofEpochMilli(1)), Optional.of("~/wörk"))))),
+            new Response.FoundChanges(List.of("data.csv")),
             new Response.FoundChildren(List.of()),
             new Response.FoundChildren(List.of(new Child(7, 0, 4244, Duration.ofMillis(12_345), new Usage(1, 2, 3)))),
             new Response.DirectoriesCreated(

@@ -125,6 +125,7 @@ import org.carrel.web.api.WrittenFilesInfo;
 
 /// The REST API on an in-memory node, with simple fakes of the authentication services.
 public final class RestApiFixture implements TokenService, PasswordChecker, ConfirmationService, CsrfCheck, Identities {
+    List<String> changedOriginals = List.of();
     final Map<SessionId, PageError> pageErrors = new ConcurrentHashMap<>();
     public static final String CSRF = "right-token";
     public static final String CONFIRMED = "just-confirmed";
@@ -331,6 +332,11 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     private Node at(NodeName name) {
         boolean unreachable = !name.equals(FakeAgent.NODE);
         return new FakeNode() {
+            @Override
+            public List<String> changedOriginals(AppId app) throws IOException {
+                return changedOriginals.isEmpty() ? super.changedOriginals(app) : changedOriginals;
+            }
+
             @Override
             public WrittenFiles writtenFiles() {
                 return new WrittenFiles() {

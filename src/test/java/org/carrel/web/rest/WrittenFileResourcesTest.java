@@ -2,6 +2,7 @@ package org.carrel.web.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.WrittenFiles;
@@ -23,6 +24,16 @@ class WrittenFileResourcesTest {
                         .path("items"))
                 .isEmpty();
         assertThat(fixture.send(TestRequest.get(ARCHIVE).as("ada")).status()).isEqualTo(404);
+    }
+
+    @Test
+    void only_managers_learn_which_original_files_have_changed() throws Exception {
+        fixture.changedOriginals = List.of("data.csv");
+        assertThat(RestApiFixture.body(asAdmin(LIST)).at("/changedOriginals/0").asText())
+                .isEqualTo("data.csv");
+        assertThat(RestApiFixture.body(fixture.send(TestRequest.get(LIST).as("ada")))
+                        .path("changedOriginals"))
+                .isEmpty();
     }
 
     @Test
