@@ -1,9 +1,10 @@
 // The page on which managers see an app that is defined in the settings.
 import { facts, stillIn } from "./api.js";
-import { h } from "./dom.js";
+import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, toast } from "./frame.js";
 import { follow } from "./stream.js";
 import { appUse, linkField } from "./appactivity.js";
+import { t } from "./words.js";
 
 const LOOK_EVERY_MS = 20000;
 const { me, app, appTitle, description, startUrl } = facts();
@@ -12,11 +13,13 @@ const online = connection(main);
 nameTab(appTitle);
 
 const use = appUse();
+const outdated = h("section", { "aria-labelledby": "outdated", hidden: true });
 main.append(
   h("div.row.between", {}, h("h1", {}, appTitle), h("div.row", { id: "actions" })),
   description && h("p.soft", {}, description),
   use.summary,
   linkField(startUrl),
+  outdated,
   ...use.parts,
 );
 
@@ -26,5 +29,12 @@ load();
 setInterval(() => document.hidden || load(), LOOK_EVERY_MS);
 
 function load() {
-  use.load(app).catch((trouble) => toast(trouble.message, "bad"));
+  use.load(app, showChangedOriginals).catch((trouble) => toast(trouble.message, "bad"));
+}
+
+/** @param {string[]} paths */
+function showChangedOriginals(paths = []) {
+  outdated.hidden = paths.length === 0;
+  const advice = h("p", {}, t("app.outdated.about", { setting: "working-copy: false" }));
+  fill(outdated, h("h2", { id: "outdated" }, t("app.outdated")), h("div.troubles", {}, advice, h("pre.log", { tabindex: "0" }, paths.join("\n"))));
 }

@@ -33,15 +33,15 @@ export function appUse(action) {
   const summary = h("p.summary", { role: "status" });
   const present = h("section", { "aria-labelledby": "present" });
   const failed = h("section", { "aria-labelledby": "failed", hidden: true });
-  const outdated = h("section", { "aria-labelledby": "outdated", hidden: true });
   const history = h("a", {}, t("app.history"));
   const written = h("section", { "aria-labelledby": "written", hidden: true });
 
   /**
    * @param {string} app
+   * @param {(paths?: string[]) => void} [showChanged] receives the files of which sessions have outdated copies
    * @return {Promise<Session[]>} its running sessions
    */
-  async function load(app) {
+  async function load(app, showChanged) {
     const wanted = `app=${encodeURIComponent(app)}`;
     history.href = `/history?${wanted}`;
     const [sessions, { items }] = await Promise.all([list(`/sessions?${wanted}&all=true`), get(`/history?${wanted}&all=true&most=${MAX}`)]);
@@ -49,10 +49,9 @@ export function appUse(action) {
     show(live, items.filter(isUse), items.length === MAX);
     const path = `/apps/${encodeURIComponent(app)}/written-files`;
     const files = await get(path);
+    showChanged?.(files.changedOriginals);
     written.hidden = files.items.length + files.unreachable.length === 0;
     if (!written.hidden) await (await import("./writtenfiles.js")).showWrittenFiles(written, path, files);
-    outdated.hidden = !files.changedOriginals?.length;
-    if (!outdated.hidden) (await import("./writtenfiles.js")).showChangedOriginals(outdated, files.changedOriginals);
     return live.filter(isUse);
   }
 
@@ -74,7 +73,7 @@ export function appUse(action) {
     fill(failed, h("h2", { id: "failed" }, t("app.failed")), h("ul.troubles", {}, failures.slice(0, FAILURES_SHOWN).map(failure)));
   }
 
-  return { summary, parts: [outdated, present, failed, written, h("p", {}, history)], load };
+  return { summary, parts: [present, failed, written, h("p", {}, history)], load };
 }
 
 /** @param {Session} session */

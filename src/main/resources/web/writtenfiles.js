@@ -1,4 +1,4 @@
-// Shows an app's managers the files that ended sessions wrote to their working copies, and which copies are outdated.
+// Shows an app's managers the files that ended sessions wrote to their working copies.
 import { get } from "./api.js";
 import { fill, h } from "./dom.js";
 import { toast } from "./frame.js";
@@ -36,14 +36,6 @@ export async function showWrittenFiles(section, path, newest) {
     h("ul.troubles", {}, items.map(report)),
     h("div.row", {}, before && turn(t("app.written.newest"), undefined), older && turn(t("app.written.older"), older)),
   );
-}
-
-/**
- * @param {HTMLElement} section
- * @param {string[]} paths
- */
-export function showChangedOriginals(section, paths) {
-  fill(section, h("h2", { id: "outdated" }, t("app.outdated")), h("p", {}, t("app.outdated.about", { setting: "working-copy: false" })), h("pre.log", { tabindex: "0" }, paths.join("\n")));
 }
 
 /**
