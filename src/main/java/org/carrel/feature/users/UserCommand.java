@@ -15,6 +15,7 @@ import org.carrel.cli.ConsoleCommand;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.cli.TokenCommand;
+import org.carrel.domain.user.UserId;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.PasswordRequest;
@@ -406,7 +407,25 @@ public final class UserCommand extends CommandWithSubcommands {
                 return users;
             });
             printResult(Map.of("removed", users), "Removed " + names + ".");
+            warnAboutUsersFile();
             return ExitCode.OK.code();
+        }
+
+        /// Removing an imported user who is still in the users file only undoes the import.
+        private void warnAboutUsersFile() {
+            try {
+                List<String> names = users.stream()
+                        .flatMap(it -> UserId.ofTyped(it).stream())
+                        .map(UserId::value)
+                        .toList();
+                for (UserInfo user : server.options.client(environment()).list(ApiProtocol.USERS, UserInfo.class))
+                    if (user.from().equals("file") && names.contains(user.user()))
+                        printlnError(
+                                user.user()
+                                        + " is also in the users file and can still sign in. Delete the user's line on all nodes, and run this command again.");
+            } catch (IOException _) {
+                // The list needs a token or the local socket. The removal itself has succeeded.
+            }
         }
     }
 

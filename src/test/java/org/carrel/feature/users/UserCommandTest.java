@@ -23,6 +23,7 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.main.Features;
+import org.carrel.support.AuthNode;
 import org.carrel.support.FakeAgent;
 import org.carrel.web.rest.ApiServer;
 import org.junit.jupiter.api.AfterEach;
@@ -178,5 +179,14 @@ class UserCommandTest {
         assertThat(run("invite", "--end")).isEqualTo(2);
         assertThat(run("invite")).isEqualTo(2);
         assertThat(run("invite", "--group", "admin", "--places", "3")).isEqualTo(2);
+    }
+
+    @Test
+    void removing_an_imported_user_warns_that_the_users_file_still_applies() throws Exception {
+        UserAdministration users = server.fixture.registered.users;
+        UserId name = users.fileAccounts().get().iterator().next().user();
+        users.service().importFromUsersFile(name, AuthNode.hash("file"), Set.of());
+        assertThat(run("remove", name.value(), "--yes")).isZero();
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("can still sign in");
     }
 }

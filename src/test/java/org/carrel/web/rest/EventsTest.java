@@ -177,7 +177,7 @@ class EventsTest {
         assertThat(fixture.agent.readers()).isZero();
     }
 
-    private static List<Event> counted(View view) {
+    static List<Event> counted(View view) {
         return List.of(new Event("v", Long.toString(view.version())));
     }
 
