@@ -9,7 +9,7 @@ enum Action {
     DISABLE(2, (it, at) -> it.users.setEnabled(at, it.pick.user(at), false), "disableUser"),
     ENABLE(6, (it, at) -> it.users.setEnabled(at, it.pick.disabledUser(at), true), "enableUser"),
     CHANGE_GROUP(
-            5, (it, at) -> it.users.changeGroup(at, it.pick.account(at), it.pick.any(Account.GROUPS)), "setGroups"),
+            8, (it, at) -> it.users.changeGroup(at, it.pick.account(at), it.pick.any(Account.GROUPS)), "setGroups"),
     SET_PASSWORD(1, (it, at) -> it.users.setPassword(at, it.pick.userWithKnownPassword(at)), "setPassword"),
     CHANGE_OWN_PASSWORD(
             1, (it, at) -> it.users.changeOwnPassword(at, it.pick.userWithKnownPassword(at)), "changePassword"),
@@ -59,12 +59,12 @@ enum Action {
     COLLECT(4, (it, at) -> it.assignments.collect(at), "collectWork", "setDeadline"),
     DELETE_ASSIGNMENT(1, (it, at) -> it.assignments.delete(at), "deleteAssignment"),
 
-    START_LONG_SESSION(3, (it, at) -> it.longSessions.start(at), "startSession"),
+    START_LONG_SESSION(6, (it, at) -> it.longSessions.start(at), "startSession"),
     RENAME_APPS(2, (it, at) -> it.settings.renameApps(at), "carrel apply", "applyRevision", "uploadRevisionFile"),
     EXCLUDE_STAFF(1, (it, at) -> it.settings.changeAudience(at, false), "carrel apply"),
     ADMIT_STAFF(3, (it, at) -> it.settings.changeAudience(at, true), "carrel apply"),
     ROLL_BACK(1, (it, at) -> it.settings.rollBack(at), "carrel apply"),
-    REWRITE_IN_PLACE(1, (it, at) -> it.settings.rewriteInPlace(at, it.pick));
+    REWRITE_IN_PLACE(2, (it, at) -> it.settings.rewriteInPlace(at, it.pick));
 
     interface Step {
         /// @return the line for the action log

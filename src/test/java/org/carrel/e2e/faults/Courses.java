@@ -107,7 +107,7 @@ final class Courses {
         if (pick.oneIn(2))
             at.send(user, "DELETE", course.path() + "/membership", Map.of()).requireRevoked();
         else
-            at.withAdminPassword("DELETE", course.path() + "/members/" + user.name, Map.of())
+            at.withAdminToken("DELETE", course.path() + "/members/" + user.name, Map.of())
                     .requireRevoked();
         course.student(user).set(at, false);
         return "removed " + user + " from " + course.id;

@@ -76,6 +76,6 @@ enum Fault {
 
     /// Whether the victim's sessions must keep running.
     boolean sparesSessions() {
-        return this == NONE || this == PARTITION || this == KILL;
+        return this == NONE || this == PARTITION || this == KILL || this == FULL_DISK;
     }
 }

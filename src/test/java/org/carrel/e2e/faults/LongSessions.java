@@ -18,10 +18,11 @@ final class LongSessions {
         this.settings = settings;
     }
 
-    /// Replaces the user's previous session.
+    /// Prefers users without a session. Otherwise, replaces the user's previous session.
     String start(Gateway at) throws Exception {
         Picker.onlyIf(settings.state.admitsStaff());
-        Account user = pick.user(at, it -> it.member(Account.STAFF).isGrantedAt(at));
+        Account user = pick.user(
+                at, it -> it.member(Account.STAFF).isGrantedAt(at) && (!sessions.containsKey(it) || pick.oneIn(8)));
         String app = settings.state.restrictedApp();
         AppSession session = AppSession.open(at, user.tokenAt(at).orElseThrow(), app);
         Started previous = sessions.put(user, new Started(app, session));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// by the nodes' logs. The parameters are:
 ///
 /// - `minutes`: the duration.
-/// - `seed`: repeats the choices of an earlier run, as long as the nodes give the same responses.
+/// - `seed`: repeats the faults of an earlier run, and its actions as long as the nodes give the same responses.
 /// - `faults`: some of the faults, such as `PARTITION,FULL_DISK`.
 /// - `from`: a built checkout of another version to test, 0.10.0 or later.
 /// - `timeout`: the seconds that the nodes get to reach the right state.
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomFaultsTest {
 
     private final long seed = Long.getLong("carrel.seed", System.currentTimeMillis());
+    /// Chooses the faults. The actions have their own generator, because their choices depend on the responses.
     private final Random random = new Random(seed);
 
     @Test
@@ -42,7 +43,7 @@ class RandomFaultsTest {
         Log.line("seed=%d", seed);
         String from = System.getProperty("carrel.from", "");
         try (Cluster cluster = new Cluster(directory)) {
-            Scenario scenario = new Scenario(cluster, random);
+            Scenario scenario = new Scenario(cluster, new Random(random.nextLong()));
             cluster.start(from.isEmpty() ? List.of() : List.of(from + "/carrel"), scenario.settings.state.text());
             try {
                 play(cluster, scenario, Duration.ofMinutes(Integer.getInteger("carrel.minutes")));
@@ -70,7 +71,7 @@ class RandomFaultsTest {
                         return "backed up the cluster";
                     });
             }
-            scenario.round(due.removeFirst());
+            scenario.round(due.removeFirst(), cluster.gateways.get(random.nextInt(cluster.gateways.size())));
             if (random.nextInt(3) == 0) scenario.settings.usesRevisions = true;
         }
         scenario.finish();

@@ -14,10 +14,17 @@ import org.carrel.e2e.faults.Picker.NotApplicable;
 
 /// Plays the rounds of `random-faults`. Each round has a fault, random actions, the repair, and the checks.
 final class Scenario {
-    private static final int ACTIONS_PER_GATEWAY = 40;
+    private static final int ACTIONS_PER_GATEWAY = 30;
+    private static final int MAX_ATTEMPTS = 4;
     private static final List<Action> LOTTERY = Stream.of(Action.values())
             .flatMap(it -> Collections.nCopies(it.weight, it).stream())
             .toList();
+
+    private static final List<List<Action>> RIVALS = List.of(
+            List.of(Action.UPLOAD_FOLDER),
+            List.of(Action.EXTEND_DEADLINE),
+            List.of(Action.SET_SCHEDULE, Action.REMOVE_SCHEDULE),
+            List.of(Action.ENROLL, Action.UNENROLL, Action.DELETE_COURSE));
 
     final Model model = new Model();
     final Picker pick;
@@ -61,9 +68,9 @@ final class Scenario {
         Gateway at = anyGateway();
         checks.retry(() -> content.create(at));
         checks.retry(() -> content.publishScript(at));
-        repeat(at, 4, Action.ADD_USER, Action.WRITE_FILE);
+        repeat(at, 4, Action.ADD_USER, Action.WRITE_FILE, Action.START_LONG_SESSION);
         repeat(at, 1, Action.UPLOAD_FOLDER, Action.WRITE_PIN, Action.SET_SCHEDULE, Action.PUBLISH, Action.PLAN_COURSE);
-        repeat(at, 2, Action.ENROLL, Action.START_LONG_SESSION, Action.CHANGE_AUDIENCE);
+        repeat(at, 2, Action.ENROLL, Action.CHANGE_AUDIENCE);
         repeat(at, 1, Action.HAND_OUT, Action.COLLECT);
         check();
         repeat(at, 1, Action.WRITE_IN_FOLDER);
@@ -73,8 +80,7 @@ final class Scenario {
         for (Action action : actions) for (int i = 0; i < count; i++) checks.retry(() -> action.step.perform(this, at));
     }
 
-    void round(Fault fault) throws Exception {
-        Gateway victim = anyGateway();
+    void round(Fault fault, Gateway victim) throws Exception {
         Log.line("---- round %d: %s at %s", ++model.round, fault, victim);
         leaveWorkInFlight(victim);
         List<Gateway> gateways = fault.inject(cluster, victim, pick.random());
@@ -84,6 +90,7 @@ final class Scenario {
         if (fault.destroysDisk()) forgetUnreplicatedData();
         for (int done = 0; done < ACTIONS_PER_GATEWAY * gateways.size(); )
             if (perform(pick.any(LOTTERY), pick.any(gateways))) done++;
+        if (fault == Fault.PARTITION) compete(gateways);
         uploads.finishAll().forEach(checks::report);
         // Only a partition excuses a revocation that waits for the repair.
         if (fault != Fault.PARTITION) checks.await(() -> longSessions.staleRights(gateways));
@@ -97,10 +104,24 @@ final class Scenario {
     private void leaveWorkInFlight(Gateway victim) throws Exception {
         Gateway at = pick.any(cluster.allBut(victim));
         perform(Action.WRITE_FILE, at);
-        perform(Action.MOVE_HOME, (_, _) -> homes.moveHome(at, victim), at);
-        for (Action action :
-                List.of(Action.HAND_OUT, Action.WRITE_IN_FOLDER, Action.UPLOAD_FILE, Action.ANSWER, Action.ANSWER))
-            perform(action, at);
+        insist(Action.MOVE_HOME, (_, _) -> homes.moveHome(at, victim), at);
+        for (Action action : List.of(Action.WRITE_IN_FOLDER, Action.UPLOAD_FILE, Action.HAND_OUT, Action.ANSWER))
+            insist(action, action.step, at);
+    }
+
+    /// Ensures that both sides change the same things, and that the side with more changes does not make the last one.
+    private void compete(List<Gateway> gateways) throws Exception {
+        for (List<Action> rivals : RIVALS) {
+            List<Gateway> order = pick.oneIn(2) ? gateways : gateways.reversed();
+            for (int i = 0; i < 3; i++) perform(rivals.getFirst(), order.getFirst());
+            perform(pick.any(rivals), order.getLast());
+        }
+    }
+
+    /// Makes other random choices until the action is acknowledged.
+    private void insist(Action action, Action.Step step, Gateway at) throws Exception {
+        int before = acknowledged.get(action);
+        for (int i = 0; i < MAX_ATTEMPTS && acknowledged.get(action) == before; i++) perform(action, step, at);
     }
 
     /// Users cannot read the replicas of group folders and archives, so these get one whole round to be replicated.
