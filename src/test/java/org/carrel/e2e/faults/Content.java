@@ -32,6 +32,8 @@ final class Content {
     private final Value title = field("title", "/title");
     private final Value description = field("description", "/description");
     private final Value variable = field("variable", "/variables/0");
+    private final Value trust = field("trust", "/trusted");
+    private final Set<String> deletedVersions = new HashSet<>();
     private final Set<String> deletedOutputs = new HashSet<>();
     private String key;
     private String pin;
@@ -61,6 +63,7 @@ final class Content {
         script = client.create(SCRIPT_NAME);
         at.send(OWNER, "POST", "published/" + pin + "/permissions", Map.of("groups", List.of(Account.TEAM)))
                 .require();
+        setTrust(at, false);
         return setTitle(at);
     }
 
@@ -84,6 +87,20 @@ final class Content {
             Apps.deploy(at, key, pin, Map.of("manifest.json", manifest, "index.html", "pin", "data.txt", rows));
             return rows;
         });
+    }
+
+    /// Versions may get new numbers after a partition, so the action leaves partitions out.
+    String deletePinVersion(Gateway at) throws Exception {
+        Picker.onlyIf(model.fault != Fault.PARTITION);
+        JsonNode versions = at.get(key, versionsPath()).require().json();
+        String id = pick.any(
+                        versions.valueStream().toList(), it -> !it.get("active").asBoolean())
+                .get("id")
+                .asText();
+        at.send(SimpleHttp.bearer(key), "DELETE", versionsPath() + "/" + id, Map.of())
+                .require();
+        deletedVersions.add(id);
+        return "deleted the pin's version " + id;
     }
 
     String setSchedule(Gateway at) throws Exception {
@@ -115,6 +132,14 @@ final class Content {
                         at, Value.REMOVED, () -> send(at, "POST", "/variables", Map.of("remove", List.of("WORD"))));
     }
 
+    String setTrust(Gateway at, boolean trusted) throws Exception {
+        return trust.change(
+                at,
+                Boolean.toString(trusted),
+                () -> at.withAdminPassword("POST", scriptPath("/trust"), Map.of("trusted", trusted))
+                        .require());
+    }
+
     String startRun(Gateway at) throws Exception {
         String run = send(at, "POST", "/runs", Map.of()).json().get("id").asText();
         if (pick.oneIn(4)) send(at, "POST", "/runs/" + run + "/stop", Map.of());
@@ -132,7 +157,7 @@ final class Content {
     }
 
     List<Value> values() {
-        return List.of(data, schedule, title, description, variable);
+        return List.of(data, schedule, title, description, variable, trust);
     }
 
     List<String> wrongReaders() throws Exception {
@@ -145,6 +170,14 @@ final class Content {
                                     user.member(Account.TEAM).isGranted(),
                                     at.get(user, pinPath()).isOk(),
                                     user + " reads the pin");
+        return violations;
+    }
+
+    List<String> returnedVersions() throws Exception {
+        List<String> violations = new ArrayList<>();
+        for (Gateway at : cluster.gateways)
+            for (String id : at.get(key, versionsPath()).require().json().findValuesAsText("id"))
+                new Comparison(at, violations).expect(!deletedVersions.contains(id), true, "the pin's version " + id);
         return violations;
     }
 
@@ -172,6 +205,10 @@ final class Content {
 
     private Response send(Gateway at, String method, String suffix, Map<String, ?> body) throws Exception {
         return at.send(OWNER, method, scriptPath(suffix), body).require();
+    }
+
+    private String versionsPath() {
+        return "/__api__/v1/content/" + pin + "/bundles";
     }
 
     private String pinPath() {

@@ -127,10 +127,18 @@ record Gateway(int number, RunningCarrel node, HttpClient http, String adminToke
 
     /// @return the value of the browser's `Cookie` header
     String signIn(Account account) throws Exception {
-        byte[] form = ("user=" + account.name + "&password=" + account.password).getBytes(StandardCharsets.UTF_8);
+        return submit("/sign-in", "user=" + account.name + "&password=" + account.password);
+    }
+
+    /// Submits a form that signs the browser in, and returns the value of its `Cookie` header.
+    String submit(String path, String form) throws Exception {
         var response = exchange(
-                Map.of("Origin", node.portal()), "POST", "/sign-in", "application/x-www-form-urlencoded", form);
-        if (response.statusCode() != 303) throw new Refused("the sign-in form responded " + response.statusCode());
+                Map.of("Origin", node.portal()),
+                "POST",
+                path,
+                "application/x-www-form-urlencoded",
+                form.getBytes(StandardCharsets.UTF_8));
+        if (response.statusCode() != 303) throw new Refused(path + " responded " + response.statusCode());
         return response.headers().allValues("Set-Cookie").stream()
                 .map(cookie -> cookie.split(";", 2)[0])
                 .collect(Collectors.joining("; "));

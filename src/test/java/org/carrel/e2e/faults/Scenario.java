@@ -30,6 +30,7 @@ final class Scenario {
     final Picker pick;
     final Checks checks;
     final Users users;
+    final Grants grants;
     final Departures departures;
     final Homes homes;
     final SlowUploads uploads;
@@ -50,6 +51,7 @@ final class Scenario {
         pick = new Picker(model, random);
         checks = new Checks(cluster, model, random);
         users = new Users(model, pick);
+        grants = new Grants(cluster, model, pick);
         departures = new Departures(cluster, model, pick);
         homes = new Homes(model, pick);
         uploads = new SlowUploads(homes);
@@ -146,9 +148,12 @@ final class Scenario {
                 settings::wrongApps,
                 content::wrongReaders,
                 content::wrongRuns,
+                content::returnedVersions,
+                grants::wrongGrants,
                 folders::stoppedSessions,
                 () -> longSessions.staleRights(cluster.gateways));
         courses.settle();
+        grants.settle();
 
         cluster.gateways.forEach(folders::forgetSessionOn);
         List<Value> values = new ArrayList<>(content.values());

@@ -1,5 +1,6 @@
 package org.carrel.e2e.faults;
 
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.carrel.e2e.SimpleHttp;
 import org.carrel.e2e.faults.Gateway.Response;
+import org.carrel.web.api.ApiProtocol;
 
 /// The actions on accounts, groups and credentials.
 record Users(Model model, Picker pick) {
@@ -74,6 +76,17 @@ record Users(Model model, Picker pick) {
         return user + " changed the password";
     }
 
+    String resetPassword(Gateway at, Account user) throws Exception {
+        String password = newPassword();
+        at.submit("/invitation", queryOfLink(change(at, user, "invitation", Map.of())) + "&password=" + password);
+        user.setPasswordAt(at, password);
+        return user + " set a password through a link";
+    }
+
+    static String queryOfLink(Response invitation) throws Exception {
+        return URI.create(invitation.require().json().get("link").asText()).getRawQuery();
+    }
+
     String createToken(Gateway at, Account user) throws Exception {
         String token = at.createToken(user);
         user.tokens.put(token, Right.grantedAt(at));
@@ -97,6 +110,21 @@ record Users(Model model, Picker pick) {
         change(at, user, "sign-out", Map.of()).requireRevoked();
         user.signOutAt(at);
         return "signed out " + user;
+    }
+
+    String signOutBrowser(Gateway at, Account user) throws Exception {
+        String cookie =
+                pick.any(user.browsers.keySet(), it -> user.browsers.get(it).isGrantedAt(at));
+        String csrf = at.send(Map.of("Cookie", cookie), "GET", "me", Map.of())
+                .require()
+                .json()
+                .get("csrf")
+                .asText();
+        Map<String, String> headers =
+                Map.of("Cookie", cookie, "Origin", at.node().portal(), ApiProtocol.CSRF_HEADER, csrf);
+        at.send(headers, "POST", "/sign-out", Map.of()).requireRevoked();
+        user.browsers.get(cookie).set(at, false);
+        return "signed out a browser of " + user;
     }
 
     private static Response change(Gateway at, Account user, String what, Map<String, ?> body) throws Exception {
