@@ -85,6 +85,10 @@ public record Latest<T>(long revision, String writer, T value, Ancestry replaced
         return revision == loser.revision || revision > loser.revision && replaced.lacks(loser.writer, loser.revision);
     }
 
+    public boolean fromEarlierVersion() {
+        return wasImported() || replaced.equals(Ancestry.UNKNOWN);
+    }
+
     /// Each node imports an earlier version's change separately, possibly with another revision.
     private boolean wasImported() {
         return writer.startsWith(LegacyRevision.WRITER);

@@ -61,7 +61,7 @@ public final class CourseStore {
                 require(
                         known.isPresent() || courses.size() < MAX_COURSES,
                         "the limit of " + MAX_COURSES + " courses has been reached; delete a course that has ended");
-                return known.orElse(CourseRecord.EMPTY).set(course, records.writer());
+                return known.orElse(CourseRecord.EMPTY).set(course, records.now(), records.writer());
             });
         } catch (IOException unsaved) {
             throw WriteFault.toUserError("could not save the changes to the course", unsaved);

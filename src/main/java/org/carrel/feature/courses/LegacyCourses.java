@@ -105,6 +105,7 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
                 confirmed(known.title(), at, course.title()),
                 confirmed(known.groups(), at, course.groups()),
                 confirmed(known.apps(), at, course.apps()),
+                known.allowedApps(),
                 confirmed(known.people(), at, course.people()),
                 confirmed(known.times(), at, CourseRecord.Times.of(course.schedule())),
                 confirmed(known.warm(), at, course.warm()),

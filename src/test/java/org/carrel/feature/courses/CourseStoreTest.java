@@ -7,8 +7,11 @@ import static org.carrel.support.CourseFixture.course;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.app.AppId;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.CourseRecord;
 import org.carrel.support.MemoryDisk;
@@ -81,13 +84,39 @@ class CourseStoreTest {
     }
 
     @Test
+    void apps_that_are_removed_on_both_sides_of_a_partition_stay_removed() throws Exception {
+        one.courses.put(withApps("a", "b", "c"));
+        exchange();
+        one.courses.put(withApps("a", "b"));
+        other.courses.put(withApps("a", "c"));
+        exchange();
+        assertThat(one.courses.all()).containsExactly(withApps("a"));
+
+        one.courses.put(withApps("a", "c"));
+        exchange();
+        assertThat(other.courses.all()).containsExactly(withApps("a", "c"));
+    }
+
+    private static Course withApps(String... apps) {
+        return new Course(
+                "c",
+                "Course",
+                List.of(),
+                Stream.of(apps).map(AppId::new).toList(),
+                1,
+                STATISTICS.schedule(),
+                true,
+                100);
+    }
+
+    @Test
     void merging_obeys_the_laws() {
         MergeLaws.check(
                 CourseRecord.EMPTY,
                 CourseRecord::merged,
                 (record, by, random) -> random.nextInt(20) == 0
                         ? record.delete(by)
-                        : record.set(changed("c", "T" + random.nextInt(3), 1 + random.nextInt(3)), by));
+                        : record.set(changed("c", "T" + random.nextInt(3), 1 + random.nextInt(3)), Instant.EPOCH, by));
     }
 
     @Test

@@ -1,24 +1,31 @@
 package org.carrel.feature.courses.model;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
+import org.carrel.domain.replication.Right;
+import org.carrel.domain.replication.Rights;
 
 /// A [Course] in the replicated store. Each field is merged separately. The component names are stored on disk and must
 /// not change.
+/// @param allowedApps keeps the removal of an app, even if a concurrent list of apps wins
 /// @param deleted whether the course was deleted. Deletion is permanent and overrides any concurrent change
 public record CourseRecord(
         Latest<String> title,
         Latest<List<String>> groups,
         Latest<List<AppId>> apps,
+        Rights allowedApps,
         Latest<Integer> people,
         Latest<Times> times,
         Latest<Boolean> warm,
@@ -30,17 +37,25 @@ public record CourseRecord(
     /// All edits to a course are counted under this one key in `ChangeCounts`.
     public static final String PLAN = "plan";
 
+    private static final Rights ALL_ALLOWED = new Rights(Map.of(), Right.GIVEN);
+
     /// The initial record of a new course. It is not a valid course until `set` fills in the fields.
     public static final CourseRecord EMPTY = new CourseRecord(
             Latest.initial(""),
             Latest.initial(List.of()),
             Latest.initial(List.of()),
+            ALL_ALLOWED,
             Latest.initial(0),
             Latest.initial(new Times(LocalDateTime.of(1970, 1, 1, 0, 0), "UTC", Duration.ZERO, 0)),
             Latest.initial(false),
             Latest.initial(0),
             false,
             ChangeCounts.NONE);
+
+    public CourseRecord {
+        // Version 0.10.0 does not have this field.
+        allowedApps = Objects.requireNonNullElse(allowedApps, ALL_ALLOWED);
+    }
 
     /// A [Schedule] in a form that keeps its time zone in JSON.
     public record Times(LocalDateTime first, String zone, Duration length, int weeks) {
@@ -64,21 +79,36 @@ public record CourseRecord(
                 id,
                 title.value(),
                 groups.value(),
-                apps.value(),
+                currentApps(),
                 people.value(),
                 times.value().schedule(),
                 warm.value(),
                 reserve.value()));
     }
 
+    private List<AppId> currentApps() {
+        List<AppId> allowed = apps.value().stream()
+                .filter(app -> allowedApps.get(app.value()).inForce())
+                .toList();
+        // A course needs an app, and an earlier version adds one without lifting its removal.
+        return allowed.isEmpty() || apps.fromEarlierVersion() ? apps.value() : allowed;
+    }
+
     /// Returns a copy with the values of `course`. Unchanged fields keep their revisions.
     /// @param by the writer ID of the local store
-    public CourseRecord set(Course course, String by) {
+    public CourseRecord set(Course course, Instant now, String by) {
         LegacyRevision above = changes.revisionOf(PLAN);
+        Rights allowed =
+                allowedApps.set(course.apps().stream().map(AppId::value).collect(Collectors.toSet()), by);
+        List<AppId> removed = currentApps().stream()
+                .filter(app -> !course.apps().contains(app))
+                .toList();
+        for (AppId app : removed) allowed = allowed.revoke(app.value(), by);
         CourseRecord next = new CourseRecord(
                 above.set(title, course.title(), by),
                 above.set(groups, course.groups(), by),
-                above.set(apps, course.apps(), by),
+                removed.isEmpty() ? above.set(apps, course.apps(), by) : apps.revokeAt(now, course.apps(), by),
+                allowed,
                 above.set(people, course.people(), by),
                 above.set(times, Times.of(course.schedule()), by),
                 above.set(warm, course.warm(), by),
@@ -93,7 +123,7 @@ public record CourseRecord(
     }
 
     public CourseRecord with(boolean deleted, ChangeCounts changes) {
-        return new CourseRecord(title, groups, apps, people, times, warm, reserve, deleted, changes);
+        return new CourseRecord(title, groups, apps, allowedApps, people, times, warm, reserve, deleted, changes);
     }
 
     public CourseRecord merged(CourseRecord other) {
@@ -101,6 +131,7 @@ public record CourseRecord(
                 title.merged(other.title),
                 groups.merged(other.groups),
                 apps.merged(other.apps),
+                allowedApps.merged(other.allowedApps),
                 people.merged(other.people),
                 times.merged(other.times),
                 warm.merged(other.warm),
