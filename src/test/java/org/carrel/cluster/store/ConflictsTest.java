@@ -13,11 +13,11 @@ import org.carrel.support.TestClock;
 import org.junit.jupiter.api.Test;
 
 class ConflictsTest {
-    private static final RecordType<Door> DOORS =
-            RecordType.of("doors", Door.class, (one, other) -> new Door(one.code.merged(other.code)), 1);
+    private static final RecordType<Room> ROOMS =
+            RecordType.of("rooms", Room.class, (one, other) -> new Room(one.code.merged(other.code)), 1);
     private static final String REVOKED = "";
 
-    record Door(Latest<String> code) implements Edited {
+    record Room(Latest<String> code) implements Edited {
         @Override
         public Map<String, Latest<?>> editedFields() {
             return Map.of("code", code);
@@ -27,8 +27,8 @@ class ConflictsTest {
     /// The fields and the merge of version 0.10.0.
     record ReleasedCode(long revision, String writer, String value) {}
 
-    record ReleasedDoor(ReleasedCode code) {
-        ReleasedDoor merged(ReleasedDoor other) {
+    record ReleasedRoom(ReleasedCode code) {
+        ReleasedRoom merged(ReleasedRoom other) {
             if (code.revision != other.code.revision) return code.revision > other.code.revision ? this : other;
             return code.writer.compareTo(other.code.writer) >= 0 ? this : other;
         }
@@ -47,24 +47,24 @@ class ConflictsTest {
 
     private final class Gateway {
         final ReplicatedStore store = Stores.inMemory(clock);
-        final ReplicatedMap<Door> doors = store.map(DOORS);
+        final ReplicatedMap<Room> rooms = store.map(ROOMS);
         final Conflicts conflicts = Conflicts.watch(store);
 
         Gateway() throws IOException {}
 
         Latest<String> code() {
-            return doors.get("lab").map(Door::code).orElse(Latest.initial(REVOKED));
+            return rooms.get("lab").map(Room::code).orElse(Latest.initial(REVOKED));
         }
 
         void set(String... codes) throws IOException {
             for (String next : codes) {
                 clock.advance(Duration.ofSeconds(5));
-                doors.update(
+                rooms.update(
                         "lab",
-                        _ -> new Door(
+                        _ -> new Room(
                                 next.equals(REVOKED)
-                                        ? code().revokeAt(clock.instant(), next, doors.writer())
-                                        : code().setAt(clock.instant(), next, doors.writer())));
+                                        ? code().revokeAt(clock.instant(), next, rooms.writer())
+                                        : code().setAt(clock.instant(), next, rooms.writer())));
             }
         }
     }
@@ -99,14 +99,14 @@ class ConflictsTest {
         left.set(REVOKED);
         right.set("a", "b", "c");
         ReplicatedStore released = Stores.inMemory(clock);
-        var releasedDoors = released.map(RecordType.of("doors", ReleasedDoor.class, ReleasedDoor::merged, 1));
+        var releasedRooms = released.map(RecordType.of("rooms", ReleasedRoom.class, ReleasedRoom::merged, 1));
         Stores.send(left.store, true, released, true);
         Stores.send(right.store, true, released, true);
         Stores.send(released, true, left.store, true);
         heal();
 
         assertThat(left.code().value()).isEqualTo(REVOKED);
-        assertThat(releasedDoors.get("lab").orElseThrow().code.value).isEqualTo(REVOKED);
+        assertThat(releasedRooms.get("lab").orElseThrow().code.value).isEqualTo(REVOKED);
         assertThat(left.conflicts.activeAlerts()).hasSize(1);
         clock.advance(Conflicts.RETENTION);
         assertThat(left.conflicts.activeAlerts()).isEmpty();
