@@ -86,7 +86,7 @@ class StoredStateTest {
                     "--numeric-owner",
                     "-C",
                     carrel.state().toString()));
-            // Backups leave out writable folders, and the recorded cluster offers its folder to no session.
+            // The recorded backup has no writable folder, and the recorded cluster offers it to no session.
             Path shared = carrel.state().resolve("n/homes/.folders/team/notes.txt");
             boolean hasWritableFolder = Files.exists(shared);
             startAndVerify(carrel, release, List.of());

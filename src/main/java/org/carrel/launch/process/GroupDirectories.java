@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -69,6 +70,8 @@ final class GroupDirectories {
         return locked(folder, () -> {
             if (!check.isExpected()
                     && !storage.isRecorded(folder)
+                    && claimedGid(directories.writableFolders().resolve(".gids"), folder)
+                            .isEmpty()
                     && Files.notExists(storage.directory(folder))
                     && Files.notExists(storage.homeOf(owner))) return FolderCheck.Result.ABSENT;
             openWritable(folder, true);
@@ -145,13 +148,10 @@ final class GroupDirectories {
     /// creating a link is atomic even on NFS. The search starts at a hash of the name, so a reinstalled machine
     /// normally assigns the same gid again.
     private int claimGid(Path claims, GroupFolder folder) throws IOException {
-        int first = folder.writable() ? FIRST_WRITABLE_GID : FIRST_READ_ONLY_GID;
-        int[] candidates = IntStream.range(0, MAX_CANDIDATES)
-                .map(i -> first + Math.floorMod(folder.name().hashCode() + 101L * i, RANGE_SIZE))
-                .toArray();
+        OptionalInt claimed = claimedGid(claims, folder);
+        if (claimed.isPresent()) return claimed.getAsInt();
         Path name = Path.of(folder.name());
-        for (int gid : candidates) if (pointsTo(claims.resolve(Integer.toString(gid)), name)) return gid;
-        for (int gid : candidates) {
+        for (int gid : candidates(folder)) {
             if (systemGroups.contains(gid)) continue;
             Path claim = claims.resolve(Integer.toString(gid));
             try {
@@ -162,7 +162,25 @@ final class GroupDirectories {
                 if (pointsTo(claim, name)) return gid;
             }
         }
+        int first = firstGid(folder);
         throw new IOException("no free gid was found between " + first + " and " + (first + RANGE_SIZE - 1));
+    }
+
+    /// A claim also shows that a folder existed before Carrel recorded identities.
+    private static OptionalInt claimedGid(Path claims, GroupFolder folder) throws IOException {
+        for (int gid : candidates(folder))
+            if (pointsTo(claims.resolve(Integer.toString(gid)), Path.of(folder.name()))) return OptionalInt.of(gid);
+        return OptionalInt.empty();
+    }
+
+    private static int[] candidates(GroupFolder folder) {
+        return IntStream.range(0, MAX_CANDIDATES)
+                .map(i -> firstGid(folder) + Math.floorMod(folder.name().hashCode() + 101L * i, RANGE_SIZE))
+                .toArray();
+    }
+
+    private static int firstGid(GroupFolder folder) {
+        return folder.writable() ? FIRST_WRITABLE_GID : FIRST_READ_ONLY_GID;
     }
 
     private static boolean pointsTo(Path claim, Path name) throws IOException {

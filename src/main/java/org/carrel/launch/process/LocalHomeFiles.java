@@ -258,7 +258,10 @@ record LocalHomeFiles(
     }
 
     private Path filesOf(Owner user) throws IOException {
-        return directory.hasMembers(user) ? directory.folders().verifiedHomeOf(user) : pathOf(user);
+        if (!directory.hasMembers(user)) return pathOf(user);
+        Path folder = directory.folders().verifiedHomeOf(user);
+        // Only root can have replaced a folder with a link.
+        return Files.exists(folder) ? folder.toRealPath() : folder;
     }
 
     /// Only root can read the files of all members of a group folder. GNU tar opens each entry relative to its parent

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "storage",
         description = {
-            "Check that this node's home directories are on the storage that it used before, and are owned by"
+            "Check that this node's homes and group folders are on the storage that it used before, and are owned by"
                     + " their users. The exit status is 1 if they are not, for example because a file system is not mounted.",
             "If you have replaced the storage on purpose, use --accept on each node. Carrel can keep running."
         },

@@ -209,6 +209,24 @@ class FolderCopiesTest {
     }
 
     @Test
+    void a_folder_that_was_lost_before_the_upgrade_is_not_new() throws Exception {
+        new FolderStorage(n1.homesDirectory()).forget(OWNER);
+        Files.move(folder, root.resolve("lost"));
+        assertThatThrownBy(() -> n1.checkFolder(new FolderCheck(LAB, false, Optional.empty())))
+                .hasMessageContaining("is missing");
+    }
+
+    @Test
+    void a_folder_that_root_has_replaced_with_a_link_moves_with_its_files() throws Exception {
+        protect(n1);
+        Files.createSymbolicLink(folder, Files.move(folder, root.resolve("elsewhere")));
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        n1.homes().pack(OWNER, archive);
+        n2.homes().unpack(OWNER, new ByteArrayInputStream(archive.toByteArray()));
+        assertMembersCanWork(n2);
+    }
+
+    @Test
     void private_files_count_toward_the_size() throws Exception {
         run(ADA, folder, "head -c 1M /dev/urandom >sub/data");
         assertThat(n1.measureFolder(LAB)).isBetween(1L << 20, 2L << 20);
