@@ -333,10 +333,11 @@ scenario_certificate_renewal() {
     junit CertificateRenewalTest
 }
 
-# Share a writable and a read-only folder on three nodes, with a non-member and a node that was off.
+# Share a writable and a read-only folder on three nodes, and protect, lose, recover and overfill one.
 scenario_group_folders() {
     need_root
     junit GroupFoldersTest
+    junit FolderProtectionTest
 }
 
 # Install personal packages in Jupyter and move the home; build environments for three nodes, also in a browser.

@@ -78,6 +78,7 @@ import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.schedules.ScheduleLimits;
 import org.carrel.feature.publishing.service.PublishingReader;
 import org.carrel.feature.quotas.disk.DiskLimits;
+import org.carrel.feature.quotas.disk.GroupDiskLimits;
 import org.carrel.feature.usage.LedgerSettings;
 import org.carrel.main.Features;
 import org.carrel.server.Feature;
@@ -162,7 +163,10 @@ class SettingsTest {
                         .with(InsideSettings.SECTION, InsideSettings.DEFAULT)
                         .with(PoolSettings.SECTION, List.of())
                         .with(ReplicaSettings.SECTION, Optional.of(ReplicaLimits.DEFAULT))
-                        .with(DiskLimits.SECTION, new DiskLimits(GroupRule.UNLIMITED_DISK, Map.of(), GroupRules.NONE))
+                        .with(
+                                DiskLimits.SECTION,
+                                new DiskLimits(
+                                        GroupRule.UNLIMITED_DISK, Map.of(), GroupRules.NONE, GroupDiskLimits.NONE))
                         .with(LedgerSettings.SECTION, LedgerSettings.DEFAULT)
                         .with(NotifySettings.SECTION, NotifySettings.NONE)
                         .with(BackupSettings.SECTION, Optional.empty())
@@ -641,7 +645,8 @@ class SettingsTest {
                                 new DiskLimits(
                                         GroupRule.UNLIMITED_DISK,
                                         Map.of(),
-                                        settings.catalog().groups()))
+                                        settings.catalog().groups(),
+                                        GroupDiskLimits.NONE))
                         .with(
                                 LedgerSettings.SECTION,
                                 new LedgerSettings(

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GroupFoldersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /// A web app that runs the request's body as a shell command, as a terminal would.
-    private static final String SHELL_APP = """
+    static final String SHELL_APP = """
         import http.server, socketserver, subprocess, sys
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_POST(self):

@@ -19,6 +19,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.server.NodeContext;
+import org.carrel.session.LaunchObserver;
 import org.carrel.session.agent.SessionFolders;
 import org.carrel.session.kind.BundledFiles;
 
@@ -73,6 +74,9 @@ final class MemberFolders implements SessionFolders, AlertSource {
                 }
         // Even without folders, a session with a home runs the script, which removes outdated links.
         if (paths.isEmpty() && !spec.keepsFiles()) return spec;
+        LaunchObserver quotas = node.extensions.find(LaunchObserver.class).orElse(LaunchObserver.NONE);
+        for (GroupFolder folder : paths.keySet())
+            if (folder.writable()) quotas.beforeLaunch(session.id(), folder.owner());
         if (!paths.isEmpty()) grants.add(session.id(), List.copyOf(paths.keySet()));
         return withLinks(spec, paths);
     }

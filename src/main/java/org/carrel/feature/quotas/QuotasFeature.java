@@ -3,7 +3,9 @@ package org.carrel.feature.quotas;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,7 +17,9 @@ import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
@@ -24,6 +28,7 @@ import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.feature.homes.api.HomeLocator;
@@ -44,6 +49,7 @@ import org.carrel.feature.quotas.term.FileEraser;
 import org.carrel.feature.quotas.term.TermMembers;
 import org.carrel.feature.quotas.term.TermResources;
 import org.carrel.feature.quotas.term.TermService;
+import org.carrel.launch.GroupFolder;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
@@ -79,7 +85,7 @@ public final class QuotasFeature implements Feature {
                 node.apps.processLauncher.formerCopies(),
                 (name, copy) -> node.extensions.require(LastHomeNodes.class).hadHome(name, copy),
                 node.settings.node().name());
-        HomeMeter meter = user -> files(node).measure(node.users.registry.idOf(user), HomePath.ROOT);
+        HomeMeter meter = owner -> measure(node, use, owner);
         WorkspaceAllowance workspaces = new WorkspaceAllowance(node.apps::catalog, node.apps.kinds.traits(), use);
         node.extensions.provide(
                 WriteLimits.class, new UploadLimits(use, node.users.registry, meter, node.time, workspaces::bytesOf));
@@ -111,16 +117,32 @@ public final class QuotasFeature implements Feature {
                 use,
                 meter,
                 baselines,
-                writers::find,
+                () -> withFolders(node, writers.find()),
                 running.cluster().sessions::stop,
                 homes.toFile()::getFreeSpace,
                 node.time)));
         node.extensions.provide(AlertSource.class, monitor);
+        node.extensions.provide(AlertSource.class, use::groupAlerts);
         Runnable startIfNeeded = () -> {
             if (limits(node).hasAny()) monitor.start();
         };
         node.apps.configured.onReload(startIfNeeded);
         startIfNeeded.run();
+    }
+
+    private static AccountFiles.Usage measure(NodeContext node, DiskUseService use, Owner owner)
+            throws IOException, InterruptedException {
+        AccountId account = node.users.registry.ofHome(owner).orElseThrow();
+        if (!GroupFolder.isOwner(owner)) return files(node).measure(account, HomePath.ROOT);
+        long bytes = node.extensions.require(AttachedHomes.class).measureBytes(owner);
+        use.measured(account, bytes);
+        return new AccountFiles.Usage(bytes, true, List.of());
+    }
+
+    private static Map<Owner, Set<SessionId>> withFolders(NodeContext node, Map<UserId, Set<SessionId>> homeWriters) {
+        Map<Owner, Set<SessionId>> all = new HashMap<>(homeWriters);
+        node.extensions.find(AttachedHomes.class).ifPresent(folders -> all.putAll(folders.writers()));
+        return all;
     }
 
     private static void startTerms(NodeContext node, RunningNode running, FileEraser eraser) {

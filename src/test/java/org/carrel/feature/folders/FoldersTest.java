@@ -83,6 +83,14 @@ class FoldersTest {
                         FolderContent.after(Optional.of(record), version(random.nextInt(9)), writer));
     }
 
+    @Test
+    void records_of_a_writable_folder_converge() {
+        MergeLaws.check(
+                new KnownFolder(Instant.EPOCH),
+                KnownFolder::merged,
+                (record, _, random) -> new KnownFolder(record.since().minusSeconds(random.nextInt(9))));
+    }
+
     private static FolderContent.Version version(int bytes) {
         return new FolderContent.Version(new SharedArchives.Stored("a".repeat(64), bytes), Instant.EPOCH);
     }

@@ -26,6 +26,7 @@ import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.quotas.disk.DiskLimits;
 import org.carrel.feature.quotas.disk.DiskUseResources;
 import org.carrel.feature.quotas.disk.DiskUseService;
+import org.carrel.feature.quotas.disk.GroupDiskLimits;
 import org.carrel.feature.quotas.term.FileEraser;
 import org.carrel.feature.quotas.term.TermMembers;
 import org.carrel.feature.quotas.term.TermResources;
@@ -63,7 +64,7 @@ public final class QuotasFixture implements FormerCopies, TermService.HomeReader
                     new NodeName("n1"));
             use = new DiskUseService(
                     store,
-                    () -> new DiskLimits(1 << 20, Map.of(), GroupRules.NONE),
+                    () -> new DiskLimits(1 << 20, Map.of(), GroupRules.NONE, GroupDiskLimits.NONE),
                     registered.registry,
                     registered.registry,
                     time);

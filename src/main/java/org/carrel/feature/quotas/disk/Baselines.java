@@ -20,7 +20,6 @@ import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
-import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.HomeAdditions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +44,9 @@ public final class Baselines implements HomeAdditions {
     private final HomeMeter meter;
     private final InstantSource time;
     private final Semaphore measurements = new Semaphore(MAX_MEASUREMENTS, true);
-    private final Map<SessionId, Start> starts = new ConcurrentHashMap<>();
+    private final Map<Writer, Start> starts = new ConcurrentHashMap<>();
+
+    private record Writer(SessionId session, Owner home) {}
 
     private record Start(HomeWatch.Baseline baseline, Instant at) {}
 
@@ -59,7 +60,7 @@ public final class Baselines implements HomeAdditions {
     }
 
     /// Records the size of the home before the session can write to it.
-    public void beforeLaunch(SessionId session, UserId user) throws InterruptedException {
+    public void beforeLaunch(SessionId session, Owner user) throws InterruptedException {
         Optional<Long> limit = use.limitOf(user);
         if (limit.isEmpty()) return;
         Instant lastAddition = lastAddition(user);
@@ -69,11 +70,11 @@ public final class Baselines implements HomeAdditions {
                 .or(() -> known);
         Instant now = time.instant();
         starts.values().removeIf(start -> start.at().plus(MAX_AGE).isBefore(now));
-        bytes.ifPresent(it ->
-                starts.put(session, new Start(new HomeWatch.Baseline(it, limit.get(), lastAddition), now)));
+        bytes.ifPresent(it -> starts.put(
+                new Writer(session, user), new Start(new HomeWatch.Baseline(it, limit.get(), lastAddition), now)));
     }
 
-    private Optional<Long> measure(UserId user, Duration timeout) throws InterruptedException {
+    private Optional<Long> measure(Owner user, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         if (!measurements.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) return Optional.empty();
         FutureTask<Long> measurement =
@@ -91,13 +92,13 @@ public final class Baselines implements HomeAdditions {
     }
 
     /// Returns the baseline with which the session started, and forgets it.
-    Optional<HomeWatch.Baseline> takeStart(SessionId session) {
-        return Optional.ofNullable(starts.remove(session)).map(Start::baseline);
+    Optional<HomeWatch.Baseline> takeStart(SessionId session, Owner home) {
+        return Optional.ofNullable(starts.remove(new Writer(session, home))).map(Start::baseline);
     }
 
     @Override
-    public Optional<String> add(Owner owner, HomeAdditions.Addition addition) throws IOException, InterruptedException {
-        if (!(owner instanceof UserId user) || use.limitOf(user).isEmpty()) return addition.run();
+    public Optional<String> add(Owner user, HomeAdditions.Addition addition) throws IOException, InterruptedException {
+        if (use.limitOf(user).isEmpty()) return addition.run();
         record(user, lastAddition(user), time.instant().plus(MAX_ADDITION_TIME));
         additions.awaitReplication();
         boolean isDone = false;
@@ -110,11 +111,11 @@ public final class Baselines implements HomeAdditions {
         }
     }
 
-    private void record(UserId user, Instant completed, Instant runsUntil) {
+    private void record(Owner user, Instant completed, Instant runsUntil) {
         AdditionRecord.State state = new AdditionRecord.State(completed, runsUntil);
         try {
             additions.enforce(
-                    accounts.idOf(user).value(),
+                    accounts.ofHome(user).orElseThrow().value(),
                     known -> new AdditionRecord(known.map(AdditionRecord::state)
                             .orElse(Latest.initial(AdditionRecord.State.NONE))
                             .set(state, additions.writer())));
@@ -123,19 +124,19 @@ public final class Baselines implements HomeAdditions {
         }
     }
 
-    Instant lastAddition(UserId user) {
+    Instant lastAddition(Owner user) {
         return stateOf(user).completed();
     }
 
     /// Returns whether Carrel may have added files since the attempt started.
-    boolean overlapsAddition(UserId user, HomeWatch.Attempt attempt) {
+    boolean overlapsAddition(Owner user, HomeWatch.Attempt attempt) {
         AdditionRecord.State state = stateOf(user);
         return state.runsUntil().isAfter(time.instant()) || !state.completed().equals(attempt.lastAddition());
     }
 
-    private AdditionRecord.State stateOf(UserId user) {
+    private AdditionRecord.State stateOf(Owner user) {
         return additions
-                .get(accounts.idOf(user).value())
+                .get(accounts.ofHome(user).orElseThrow().value())
                 .map(record -> record.state().value())
                 .orElse(AdditionRecord.State.NONE);
     }

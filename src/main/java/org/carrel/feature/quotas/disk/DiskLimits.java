@@ -18,14 +18,22 @@ import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.user.UserId;
 
 /// The disk quotas in the settings. Any of the sizes may be `GroupRule.UNLIMITED_DISK`.
-public record DiskLimits(long defaultBytes, Map<UserId, Long> byUser, GroupRules groups) {
+public record DiskLimits(long defaultBytes, Map<UserId, Long> byUser, GroupRules groups, GroupDiskLimits shared) {
     private static final int MAX_USERS = 10_000;
 
     public static final SettingsSection<DiskLimits> SECTION =
-            new SettingsSection<>("homes.disk", "homes.disk-by-user") {
+            new SettingsSection<>("homes.disk", "homes.disk-by-user", "homes.group-disk", "homes.group-disk-by-name") {
                 @Override
                 protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-                    return Map.of("homes.disk", SettingScope.SHARED, "homes.disk-by-user", SettingScope.SHARED);
+                    return Map.of(
+                            "homes.disk",
+                            SettingScope.SHARED,
+                            "homes.disk-by-user",
+                            SettingScope.SHARED,
+                            "homes.group-disk",
+                            SettingScope.SHARED,
+                            "homes.group-disk-by-name",
+                            SettingScope.SHARED);
                 }
 
                 @Override
@@ -34,7 +42,8 @@ public record DiskLimits(long defaultBytes, Map<UserId, Long> byUser, GroupRules
                     return new DiskLimits(
                             homes.value("disk", QuotaReader::diskBytes).orElse(GroupRule.UNLIMITED_DISK),
                             readUsers(homes),
-                            core.catalog().groups());
+                            core.catalog().groups(),
+                            GroupDiskLimits.read(homes));
                 }
 
                 @Override
@@ -88,6 +97,7 @@ public record DiskLimits(long defaultBytes, Map<UserId, Long> byUser, GroupRules
     public boolean hasAny() {
         return isFinite(defaultBytes)
                 || !byUser.isEmpty()
+                || shared.hasAny()
                 || groups.diskBytes(groups.rules().keySet()).isPresent();
     }
 

@@ -28,7 +28,7 @@ import org.carrel.base.Threads;
 import org.carrel.cli.Formatting;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
-import org.carrel.domain.user.UserId;
+import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.AccountFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,13 +48,13 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
     private static final int MAX_MEASUREMENTS = 4;
 
     /// The services that the monitor uses.
-    /// @param writers returns this node's sessions that can write to their user's home
+    /// @param writers returns this node's sessions that can write to each home
     /// @param freeBytes returns the free space on the disk that stores the homes
     public record Parts(
             DiskUseService use,
             HomeMeter meter,
             Baselines baselines,
-            Supplier<Map<UserId, Set<SessionId>>> writers,
+            Supplier<Map<Owner, Set<SessionId>>> writers,
             Stopper sessions,
             LongSupplier freeBytes,
             InstantSource time) {}
@@ -63,13 +63,13 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
         void stop(SessionId session, End reason) throws InterruptedException;
     }
 
-    private record Result(UserId user, HomeWatch.Attempt attempt, OptionalLong bytes, Instant ended) {}
+    private record Result(Owner user, HomeWatch.Attempt attempt, OptionalLong bytes, Instant ended) {}
 
     private final Parts parts;
-    private final Map<UserId, HomeWatch> watches = new HashMap<>();
-    private final Set<UserId> measuring = new HashSet<>();
+    private final Map<Owner, HomeWatch> watches = new HashMap<>();
+    private final Set<Owner> measuring = new HashSet<>();
     private final BlockingQueue<Result> results = new ArrayBlockingQueue<>(MAX_MEASUREMENTS);
-    private final Map<UserId, Alert> alerts = new ConcurrentHashMap<>();
+    private final Map<Owner, Alert> alerts = new ConcurrentHashMap<>();
     private final AtomicBoolean isStarted = new AtomicBoolean();
 
     /// This is a platform thread, because reading the free space blocks if a file server hangs.
@@ -99,8 +99,8 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
     }
 
     private void startDueMeasurements() {
-        Map<UserId, Set<SessionId>> writers = parts.writers().get();
-        for (UserId user : writers.keySet()) watches.computeIfAbsent(user, _ -> new HomeWatch());
+        Map<Owner, Set<SessionId>> writers = parts.writers().get();
+        for (Owner user : writers.keySet()) watches.computeIfAbsent(user, _ -> new HomeWatch());
         watches.entrySet()
                 .removeIf(it -> !measuring.contains(it.getKey())
                         && (parts.use().limitOf(it.getKey()).isEmpty()
@@ -115,7 +115,7 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
                 .toList()) {
             if (measuring.size() == MAX_MEASUREMENTS
                     || now.isBefore(entry.getValue().lastStarted().plus(TICK))) return;
-            UserId user = entry.getKey();
+            Owner user = entry.getKey();
             Optional<HomeWatch.Attempt> due = parts.use()
                     .limitOf(user)
                     .map(limit -> new HomeWatch.Attempt(
@@ -129,7 +129,7 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
         }
     }
 
-    private void measure(UserId user, HomeWatch.Attempt attempt) throws InterruptedException {
+    private void measure(Owner user, HomeWatch.Attempt attempt) throws InterruptedException {
         OptionalLong bytes = OptionalLong.empty();
         try {
             AccountFiles.Usage usage = parts.meter().measure(user);
@@ -143,7 +143,7 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
         }
     }
 
-    private void alert(UserId user, String cause) {
+    private void alert(Owner user, String cause) {
         Alert alert = UNMEASURED.with("user", user, "cause", cause);
         if (alerts.put(user, alert) == null)
             log.warn("could not measure a home directory user={} cause={}", user, cause);
@@ -153,16 +153,21 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
         measuring.remove(result.user());
         HomeWatch watch = Objects.requireNonNull(watches.get(result.user()));
         for (SessionId session : result.attempt().sessions())
-            parts.baselines().takeStart(session).ifPresent(baseline -> watch.lowerBaseline(session, baseline));
+            parts.baselines()
+                    .takeStart(session, result.user())
+                    .ifPresent(baseline -> watch.lowerBaseline(session, baseline));
         OptionalLong bytes = parts.baselines().overlapsAddition(result.user(), result.attempt())
                 ? OptionalLong.empty()
                 : result.bytes();
         for (SessionId session : watch.complete(result.attempt(), bytes, result.ended()))
-            parts.sessions().stop(session, reason(result.attempt().limitBytes()));
+            parts.sessions()
+                    .stop(session, reason(result.user(), result.attempt().limitBytes()));
     }
 
     /// `End.Idle` stands for any stop by a policy, and earlier Carrel versions can read it.
-    private static End reason(long limitBytes) {
+    private static End reason(Owner home, long limitBytes) {
+        if (home.is(Owner.Role.STORAGE))
+            return new End.Idle("a group folder kept growing beyond its disk quota of " + Formatting.bytes(limitBytes));
         return new End.Idle("the home directory kept growing beyond its disk quota of " + Formatting.bytes(limitBytes)
                 + "; delete files in My files");
     }

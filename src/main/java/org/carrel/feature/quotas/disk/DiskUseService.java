@@ -2,18 +2,24 @@ package org.carrel.feature.quotas.disk;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -27,6 +33,15 @@ public final class DiskUseService {
     /// A size that has changed by less than 1% is stored again only after this time, because every write goes to all
     /// nodes.
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(10);
+    /// An older measurement raises no alert, because the folder or course may no longer exist.
+    private static final Duration ALERT_TIME = Duration.ofDays(3);
+
+    private static final AlertType GROUP_FULL = AlertType.warning(
+                    "disk.group-full",
+                    "{name} has used most or all of its disk quota",
+                    "ask its members to delete files, or raise the quota in `homes.group-disk-by-name`")
+            .per("name")
+            .clusterWide();
 
     private final ReplicatedMap<DiskUseRecord> records;
     private final Supplier<DiskLimits> limits;
@@ -48,20 +63,41 @@ public final class DiskUseService {
         this.time = time;
     }
 
-    Optional<Long> limitOf(UserId user) {
-        return limits.get().of(user, users.groupsOf(user));
+    Optional<Long> limitOf(Owner owner) {
+        return owner instanceof UserId user
+                ? limits.get().of(user, users.groupsOf(user))
+                : limits.get().shared().of(owner);
+    }
+
+    Optional<Owner> ownerOf(AccountId account) {
+        return account.storageOwner().or(() -> accounts.nameOf(account));
+    }
+
+    /// Reports the group folders and courses that are nearly full. They have no user who would see a warning.
+    public List<Alert> groupAlerts() {
+        if (!limits.get().shared().hasAny()) return List.of();
+        Instant oldest = time.instant().minus(ALERT_TIME);
+        return records.all().entrySet().stream()
+                .filter(it -> it.getValue().size().value().at().isAfter(oldest))
+                .flatMap(it -> new AccountId(it.getKey()).storageOwner().stream())
+                .filter(owner -> levelOf(owner) != DiskLevel.OK)
+                .sorted()
+                .limit(AlertSource.MAX_ALERTS)
+                .map(owner ->
+                        GROUP_FULL.with("name", GroupDiskLimits.nameOf(owner).orElseThrow()))
+                .toList();
     }
 
     Principal principalOf(UserId user) {
         return new Principal(user, users.groupsOf(user), Set.of(Scope.USE));
     }
 
-    Optional<DiskUseRecord.Size> sizeOf(UserId user) {
-        return records.get(accounts.idOf(user).value())
+    Optional<DiskUseRecord.Size> sizeOf(Owner user) {
+        return records.get(accounts.ofHome(user).orElseThrow().value())
                 .map(record -> record.size().value());
     }
 
-    DiskLevel levelOf(UserId user) {
+    DiskLevel levelOf(Owner user) {
         return sizeOf(user)
                 .map(size -> DiskLevel.of(size.bytes(), limitOf(user)))
                 .orElse(DiskLevel.OK);
@@ -79,9 +115,9 @@ public final class DiskUseService {
     }
 
     /// Stores a measurement, even if the disk is full.
-    void measured(AccountId account, long bytes) {
+    public void measured(AccountId account, long bytes) {
         DiskUseRecord.Size size = new DiskUseRecord.Size(bytes, time.instant().truncatedTo(ChronoUnit.SECONDS));
-        Optional<Long> limit = accounts.nameOf(account).flatMap(this::limitOf);
+        Optional<Long> limit = ownerOf(account).flatMap(this::limitOf);
         try {
             records.enforce(account.value(), known -> {
                 if (known.isEmpty()) return new DiskUseRecord(new Latest<>(1, records.writer(), size));

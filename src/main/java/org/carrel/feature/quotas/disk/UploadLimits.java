@@ -12,6 +12,7 @@ import java.util.function.ToLongFunction;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.Threads;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.WriteLimits;
@@ -36,7 +37,7 @@ public final class UploadLimits implements WriteLimits {
     private final Map<AccountId, DiskUseRecord.Size> estimates = new ConcurrentHashMap<>();
 
     /// The homes that have a refresh pending, each with its number of changes.
-    private final Map<UserId, Long> changes = new ConcurrentHashMap<>();
+    private final Map<Owner, Long> changes = new ConcurrentHashMap<>();
 
     public UploadLimits(
             DiskUseService use,
@@ -53,15 +54,12 @@ public final class UploadLimits implements WriteLimits {
 
     @Override
     public OptionalLong limitBytes(AccountId account) {
-        return accounts.nameOf(account)
-                .flatMap(use::limitOf)
-                .map(OptionalLong::of)
-                .orElse(OptionalLong.empty());
+        return use.ownerOf(account).flatMap(use::limitOf).map(OptionalLong::of).orElse(OptionalLong.empty());
     }
 
     @Override
     public long remainingBytes(AccountId account) throws IOException, InterruptedException {
-        Optional<UserId> user = accounts.nameOf(account);
+        Optional<Owner> user = use.ownerOf(account);
         Optional<Long> limit = user.flatMap(use::limitOf);
         if (limit.isEmpty()) return Long.MAX_VALUE;
         Instant oldest = time.instant().minus(MAX_AGE);
@@ -91,13 +89,13 @@ public final class UploadLimits implements WriteLimits {
         else
             estimates.computeIfPresent(
                     account, (_, size) -> new DiskUseRecord.Size(size.bytes() + addedBytes, size.at()));
-        Optional<UserId> user =
-                accounts.nameOf(account).filter(name -> use.limitOf(name).isPresent());
+        Optional<Owner> user =
+                use.ownerOf(account).filter(name -> use.limitOf(name).isPresent());
         if (user.isPresent() && changes.merge(user.get(), 1L, Long::sum) == 1)
             Threads.start("refresh-disk-use", () -> refresh(user.get()));
     }
 
-    private void refresh(UserId user) throws InterruptedException {
+    private void refresh(Owner user) throws InterruptedException {
         long seen;
         do {
             Thread.sleep(REFRESH_DELAY);

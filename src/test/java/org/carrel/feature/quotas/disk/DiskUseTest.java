@@ -14,8 +14,10 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.config.SettingsFixture;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.launch.GroupFolder;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.Stores;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,23 @@ class DiskUseTest {
     }
 
     @Test
+    void the_group_quota_limits_folders_and_courses_but_not_apps_or_users() throws Exception {
+        DiskLimits limits = limits("homes: {group-disk: 10M, group-disk-by-name: {folder.lab: 1G}}");
+        DiskUseService use =
+                new DiskUseService(Stores.inMemory(TIME), () -> limits, Accounts.BY_NAME, _ -> Optional.empty(), TIME);
+        assertThat(use.limitOf(new GroupFolder("lab", true).owner())).contains(1L << 30);
+        assertThat(use.limitOf(Owner.Role.STORAGE.of("board"))).isEmpty();
+        assertThat(use.limitOf(ADA)).isEmpty();
+
+        AccountId course = new AccountId("_data.course.stats~0");
+        UploadLimits uploads = new UploadLimits(
+                use, Accounts.BY_NAME, _ -> new AccountFiles.Usage(9 << 20, true, List.of()), TIME, _ -> 0);
+        assertThat(uploads.remainingBytes(course)).isEqualTo(1 << 20);
+        use.measured(course, 9 << 20);
+        assertThat(use.groupAlerts()).singleElement().asString().contains("course.stats");
+    }
+
+    @Test
     void no_quota_applies_by_default() {
         assertThat(limits("groups: {choir: {idle: 1h}}").hasAny()).isFalse();
     }
@@ -55,6 +74,7 @@ class DiskUseTest {
             delimiter = '|',
             value = {
                 "homes: {disk: 5}|at least 1M",
+                "homes: {group-disk-by-name: {lab: 1G}}|folder.NAME or course.ID",
                 "groups: {lab: {disk: much}}|must be a size",
                 "homes: {disk-by-user: {A B: 1G}}|not a valid user name"
             })

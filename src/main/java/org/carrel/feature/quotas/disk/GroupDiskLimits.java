@@ -1,0 +1,65 @@
+package org.carrel.feature.quotas.disk;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.carrel.base.yaml.SectionReader;
+import org.carrel.config.QuotaReader;
+import org.carrel.domain.quota.GroupRule;
+import org.carrel.domain.user.Owner;
+import org.carrel.launch.GroupFolder;
+
+/// The disk quotas of the homes that a group shares: writable group folders and the archives of courses.
+public record GroupDiskLimits(long defaultBytes, Map<Owner, Long> byOwner) {
+    public static final GroupDiskLimits NONE = new GroupDiskLimits(GroupRule.UNLIMITED_DISK, Map.of());
+
+    private static final String FOLDER = "folder.";
+    private static final String COURSE = "course.";
+    private static final int MAX_ENTRIES = 10_000;
+
+    public GroupDiskLimits {
+        byOwner = Map.copyOf(byOwner);
+    }
+
+    static GroupDiskLimits read(SectionReader homes) {
+        SectionReader names = homes.sectionOrEmpty("group-disk-by-name");
+        if (names.keys().size() > MAX_ENTRIES)
+            homes.error("group-disk-by-name", "can have at most " + MAX_ENTRIES + " entries");
+        Map<Owner, Long> limits = new HashMap<>();
+        for (String name : names.keys()) {
+            Optional<Long> bytes = names.value(name, QuotaReader::diskBytes);
+            Optional<Owner> owner = parse(name);
+            if (owner.isPresent()) bytes.ifPresent(it -> limits.put(owner.get(), it));
+            else names.error(name, "must be folder.NAME or course.ID");
+        }
+        return new GroupDiskLimits(
+                homes.value("group-disk", QuotaReader::diskBytes).orElse(GroupRule.UNLIMITED_DISK), limits);
+    }
+
+    private static Optional<Owner> parse(String name) {
+        try {
+            if (name.startsWith(FOLDER))
+                return Optional.of(new GroupFolder(name.substring(FOLDER.length()), true).owner());
+            return Optional.of(name).filter(it -> it.startsWith(COURSE)).map(Owner.Role.STORAGE::of);
+        } catch (IllegalArgumentException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    /// Returns the owner's name in the settings, or empty if the owner is neither a folder nor a course.
+    static Optional<String> nameOf(Owner owner) {
+        return owner instanceof Owner.OfApp storage && owner.is(Owner.Role.STORAGE)
+                ? Optional.of(storage.app()).filter(it -> it.startsWith(FOLDER) || it.startsWith(COURSE))
+                : Optional.empty();
+    }
+
+    Optional<Long> of(Owner owner) {
+        return nameOf(owner)
+                .map(_ -> byOwner.getOrDefault(owner, defaultBytes))
+                .filter(it -> it != GroupRule.UNLIMITED_DISK);
+    }
+
+    boolean hasAny() {
+        return !equals(NONE);
+    }
+}

@@ -1,0 +1,109 @@
+package org.carrel.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.carrel.support.Await;
+import org.carrel.support.Needs;
+import org.carrel.support.tier.LongScenario;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Follows a writable folder from an earlier version through protection, loss, recovery and its quota, on two nodes.
+@Needs({Needs.Thing.ROOT, Needs.Thing.RSYNC})
+@LongScenario("group-folders")
+class FolderProtectionTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+
+    @TempDir
+    Path directory;
+
+    private RunningCarrel first;
+    private Path folder;
+
+    @Test
+    void a_folder_is_never_silently_lost() throws Exception {
+        Files.setAttribute(directory, "unix:mode", 0755);
+        Path app = Files.writeString(directory.resolve("shell.py"), GroupFoldersTest.SHELL_APP);
+        Files.setAttribute(app, "unix:mode", 0644);
+        try (LocalCluster cluster = new LocalCluster("127.0.213.", 2, _ -> "", """
+                  shell: {kind: web, memory: 64M, command: [/usr/bin/python3, %s, '{socket}']}
+                homes: {replicas: {every: 5s}, group-disk: 1M}
+                folders:
+                  work: {groups: [admin], writable: true, node: n1}
+                  orphan: {groups: [admin], writable: true, node: n9}
+                """.formatted(app))) {
+            first = cluster.nodes().getFirst();
+            folder = Files.createDirectories(first.state().resolve("n/homes/.folders/work"));
+            awaitAlert("orphan is set to the node n9");
+            awaitAlert("work has no replica");
+            assertThat(backUp()).contains("group folder work was not backed up");
+
+            aLossWithoutCopiesMustBeAccepted();
+            aProtectedFolderComesBack(cluster.nodes().getLast());
+
+            String id = start("filler");
+            run(id, "fallocate -l 30M work/large");
+            assertThat(first.awaitState("admin", id, "ended").toString()).contains("group folder kept growing");
+            awaitAlert("folder.work has used");
+        }
+    }
+
+    private void aLossWithoutCopiesMustBeAccepted() throws Exception {
+        Files.delete(folder);
+        awaitAlert("work is missing");
+        assertThat(work("refused", "ls -d work")).doesNotStartWith("work");
+        assertThat(first.command("storage").status()).isOne();
+        assertThat(first.command("storage", "--accept", "--yes").status()).isZero();
+        assertThat(work("writer", "echo results >work/table; chmod 600 work/table"))
+                .isEmpty();
+    }
+
+    private void aProtectedFolderComesBack(RunningCarrel second) throws Exception {
+        Path settings = first.state().resolve("carrel.yaml");
+        Files.writeString(settings, Files.readString(settings).replace("node: n1}", "node: n1, protect: true}"));
+        Path replica = second.state().resolve("n/homes/.replica._data.folder.work/files/table");
+        Await.until("the replica has the file", TIMEOUT, () -> Files.exists(replica));
+        assertThat(backUp()).doesNotContain("not backed up");
+
+        Files.move(folder, folder.resolveSibling(".lost"));
+        Await.until(
+                "the folder is back",
+                TIMEOUT,
+                () -> Files.exists(folder.resolve("table")) && !alerts().contains("folder work"));
+        assertThat(work("reader", "cat work/table")).isEqualTo("results");
+    }
+
+    private String backUp() throws Exception {
+        Path own = Files.createTempDirectory(directory, "backup");
+        Path passphrase = Files.writeString(Files.createTempFile(own, "passphrase", ""), RunningCarrel.PASSWORD);
+        return first.command("backup", own.resolve("out").toString(), "--passphrase-file", passphrase.toString())
+                .output();
+    }
+
+    private String start(String name) throws Exception {
+        return first.startAt("n1", "admin", "shell", name).get("id").asText();
+    }
+
+    private String run(String id, String command) throws Exception {
+        return first.raw("admin", id, "POST", "/", "cd $CARREL_GROUP_FOLDERS; " + command);
+    }
+
+    private String work(String name, String command) throws Exception {
+        String id = start(name);
+        String output = run(id, command);
+        first.send("admin", "DELETE", "/api/v1/sessions/" + id, "");
+        first.awaitState("admin", id, "ended");
+        return output;
+    }
+
+    private String alerts() throws Exception {
+        return first.get("admin", "/api/v1/troubles").toString();
+    }
+
+    private void awaitAlert(String text) throws Exception {
+        Await.until("an alert says: " + text, TIMEOUT, () -> alerts().contains(text));
+    }
+}
