@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,8 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
                             + " `carrel home restore {owner}`")
             .per("folder");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    /// The privileged starter logs each failed check.
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(20);
 
     private final NodeContext node;
     private final NodeName me;
@@ -62,10 +65,13 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
     private final FolderGrants grants;
     private final FileTimeouts timeouts = new FileTimeouts();
     private final Map<String, Checked> checked = new HashMap<>();
+    private final Map<String, Failed> failures = new HashMap<>();
     private volatile Map<String, Alert> alerts = Map.of();
 
     /// A check is repeated only when its inputs change, because it wakes the privileged starter.
     private record Checked(List<Object> inputs, FolderCheck.Result result) {}
+
+    private record Failed(List<Object> inputs, IOException cause, Instant retryAt) {}
 
     FolderMonitor(
             NodeContext node, Supplier<List<FolderSettings>> settings, WritableFolders folders, FolderGrants grants) {
@@ -85,7 +91,9 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
             Optional<Alert> local = localProblem(folder);
             nodeProblem(folder, view).or(() -> local).ifPresent(it -> found.put(folder.name(), it));
         }
-        checked.keySet().retainAll(all.stream().map(FolderSettings::name).toList());
+        List<String> names = all.stream().map(FolderSettings::name).toList();
+        checked.keySet().retainAll(names);
+        failures.keySet().retainAll(names);
         alerts = found;
         return !all.isEmpty();
     }
@@ -141,11 +149,20 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
                         : "");
         List<Object> inputs = List.of(folder, folders.location(folder), folders.isExpected(folder), version);
         Checked last = checked.get(folder.name());
-        if (last == null || !last.inputs().equals(inputs)) {
-            last = new Checked(inputs, folders.check(folder));
-            checked.put(folder.name(), last);
+        if (last != null && last.inputs().equals(inputs)) return last.result();
+        Failed failed = failures.get(folder.name());
+        if (failed != null
+                && failed.inputs().equals(inputs)
+                && node.time.instant().isBefore(failed.retryAt())) throw failed.cause();
+        try {
+            FolderCheck.Result result = folders.check(folder);
+            checked.put(folder.name(), new Checked(inputs, result));
+            return result;
+        } catch (IOException cause) {
+            failures.put(
+                    folder.name(), new Failed(inputs, cause, node.time.instant().plus(RETRY_DELAY)));
+            throw cause;
         }
-        return last.result();
     }
 
     private static boolean awaitsDecision(FolderSettings folder, FolderCheck.Result result) {
