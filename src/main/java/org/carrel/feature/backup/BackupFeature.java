@@ -73,6 +73,7 @@ public final class BackupFeature implements Feature {
                 node.configuration.path(),
                 node.apps.configured,
                 node.apps.processLauncher.homes(),
+                node.apps.processLauncher.copies(),
                 node.extensions.require(LedgerSnapshots.class),
                 node.extensions.all(AttachedHomes.class));
         node.extensions.provide(BackupService.class, node.closer.add(new NodeBackup(source)));

@@ -21,6 +21,7 @@ import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
+import org.carrel.cluster.trust.Role;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.launch.UserHomes;
@@ -88,7 +89,7 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
         List<FolderSettings> all = writable();
         Map<String, Alert> found = new TreeMap<>();
         for (FolderSettings folder : all) {
-            Optional<Alert> local = localProblem(folder);
+            Optional<Alert> local = storesFolders() ? localProblem(folder) : Optional.empty();
             nodeProblem(folder, view).or(() -> local).ifPresent(it -> found.put(folder.name(), it));
         }
         List<String> names = all.stream().map(FolderSettings::name).toList();
@@ -171,6 +172,7 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
 
     @Override
     public List<String> missingFromBackup() throws InterruptedException {
+        if (!storesFolders()) return List.of();
         List<String> missing = new ArrayList<>();
         for (FolderSettings folder : writable()) {
             if (elsewhere(folder).isPresent() || !folder.protect().orElse(true)) continue;
@@ -213,6 +215,12 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
     @Override
     public List<Alert> activeAlerts() {
         return alerts.values().stream().limit(MAX_ALERTS).toList();
+    }
+
+    /// Other nodes may not have mounted the shared homes.
+    private boolean storesFolders() {
+        return node.settings.node().roles().contains(Role.AGENT)
+                && node.settings.node().engine().isEmpty();
     }
 
     private Optional<NodeName> elsewhere(FolderSettings folder) {

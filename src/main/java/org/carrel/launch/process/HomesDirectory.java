@@ -236,6 +236,9 @@ final class HomesDirectory implements StoredCopies {
             Path files = files(copy);
             HomeLabel label = copy.label();
             if (isAccountGone && copy.kind() == Kind.HOME && isOfSystemAccount(files)) return false;
+            if (copy.kind() == Kind.HOME && folders.isMounted(copy.user()))
+                throw new IOException(files + " is an outdated copy on its own file system; save its newer files,"
+                        + " unmount it, and run `carrel storage --accept`");
             boolean hasFiles = content(files) == Content.FILES;
             moveAside(
                     copy.user(),

@@ -9,11 +9,14 @@ import java.util.List;
 import org.carrel.base.ProgramVersion;
 import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.backup.service.BackupService.Content;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.usage.api.LedgerSnapshots;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.storage.HomeFiles;
+import org.carrel.launch.storage.StoredCopies;
 import org.carrel.server.host.StateDirectory;
 
 /// Provides this node's parts of a backup. `NodeRestore` puts the parts back.
@@ -22,6 +25,7 @@ public record NodeBackupSource(
         Path settingsFile,
         LiveAppCatalog catalog,
         HomeFiles homes,
+        StoredCopies copies,
         LedgerSnapshots ledger,
         List<AttachedHomes> attached)
         implements NodeBackup.Source {
@@ -31,12 +35,25 @@ public record NodeBackupSource(
 
         for (Owner owner : homes.present())
             if (isBackedUp(owner) && parts.size() < BackupService.MAX_PARTS) parts.add(PartNames.home(owner));
+        // A lost folder must fail as a whole part, so that the last backup with it is kept. Shared homes have no
+        // recorded locations that would reveal the loss.
+        if (settings.storage().sharedHomes().isPresent())
+            for (StoredCopy copy : copies.all())
+                if (isLostFolder(copy) && parts.size() < BackupService.MAX_PARTS)
+                    parts.add(PartNames.home(copy.user()));
         return new Content(
                 ProgramVersion.current().number(),
                 settingsFile.toString(),
                 settings.stateDirectory().toString(),
                 settings.storage().sharedHomes().isPresent(),
                 parts);
+    }
+
+    private static boolean isLostFolder(StoredCopy copy) {
+        return GroupFolder.isOwner(copy.user())
+                && copy.kind() == StoredCopy.Kind.HOME
+                && !copy.exists()
+                && copy.label().lineage().isPresent();
     }
 
     /// Returns whether the owner's home directory is backed up. Carrel's own directories for app downloads and warm
