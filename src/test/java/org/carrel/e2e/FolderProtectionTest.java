@@ -79,8 +79,10 @@ class FolderProtectionTest {
     private String backUp() throws Exception {
         Path own = Files.createTempDirectory(directory, "backup");
         Path passphrase = Files.writeString(Files.createTempFile(own, "passphrase", ""), RunningCarrel.PASSWORD);
-        return first.command("backup", own.resolve("out").toString(), "--passphrase-file", passphrase.toString())
-                .output();
+        RunningCarrel.CommandResult result =
+                first.command("backup", own.resolve("out").toString(), "--passphrase-file", passphrase.toString());
+        assertThat(result.status()).as(result.output()).isZero();
+        return result.output();
     }
 
     private String start(String name) throws Exception {

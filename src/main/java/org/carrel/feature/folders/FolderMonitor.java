@@ -16,12 +16,12 @@ import java.util.function.Supplier;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
 import org.carrel.base.file.FileTimeouts;
+import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
-import org.carrel.cluster.trust.Role;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.launch.UserHomes;
@@ -179,7 +179,7 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
             String prefix = "the group folder " + folder.name() + " was not backed up: ";
             try {
                 if (folders.check(folder) == FolderCheck.Result.UNPROTECTED)
-                    missing.add(prefix + "it is not protected yet; set `folders." + folder.name() + ".protect`");
+                    missing.add(NOTE + prefix + "it is not protected yet; set `folders." + folder.name() + ".protect`");
             } catch (IOException failed) {
                 missing.add(prefix + failed.getMessage());
             }

@@ -150,7 +150,7 @@ final class HomesDirectory implements StoredCopies {
     private Content contentOfHome(Owner user) throws InterruptedIOException {
         Path home = homes.resolve(user.value());
         try {
-            return timeouts.run(home, LISTING_TIMEOUT, () -> content(folders.verifiedHomeOf(user)));
+            return timeouts.run(home, LISTING_TIMEOUT, () -> homeContent(user));
         } catch (IOException unreadable) {
             return Content.FILES;
         } catch (InterruptedException closing) {
@@ -201,7 +201,18 @@ final class HomesDirectory implements StoredCopies {
     }
 
     private StoredCopy read(StoredCopy copy) throws IOException {
-        return new StoredCopy(copy.user(), copy.kind(), copy.time(), content(files(copy)), labels.read(name(copy)));
+        return new StoredCopy(
+                copy.user(),
+                copy.kind(),
+                copy.time(),
+                copy.kind() == Kind.HOME ? homeContent(copy.user()) : content(files(copy)),
+                labels.read(name(copy)));
+    }
+
+    /// An empty home counts as lost. A group folder has an identity instead, so its members may delete every file.
+    private Content homeContent(Owner owner) throws IOException {
+        Content content = content(folders.verifiedHomeOf(owner));
+        return content == Content.EMPTY && hasMembers(owner) ? Content.FILES : content;
     }
 
     static Content content(Path directory) throws IOException {

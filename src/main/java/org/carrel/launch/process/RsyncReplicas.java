@@ -194,6 +194,7 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
             // Do not replace a replica with an empty home. A sender that reports a lineage has already checked this,
             // but earlier Carrel versions do neither.
             if (label.lineage().isEmpty()
+                    && !homes.hasMembers(user)
                     && previous.content() == Content.FILES
                     && HomesDirectory.content(incoming) == Content.EMPTY)
                 throw new IOException("the home directory of " + user

@@ -205,6 +205,10 @@ class FolderCopiesTest {
                 .isZero();
         assertThat(n1.prepareFolder(LAB)).isNotEmptyDirectory();
         run(ADA, folder, "rm -rf sub link");
+        assertThat(n1.copies().all())
+                .as("an empty home would be recovered")
+                .extracting(StoredCopy::content)
+                .containsExactly(StoredCopy.Content.FILES);
         assertThat(n1.prepareFolder(LAB)).isEmptyDirectory();
     }
 

@@ -16,6 +16,7 @@ import org.carrel.cli.Formatting;
 import org.carrel.feature.backup.age.AgeOutputStream;
 import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.service.BackupArchive;
+import org.carrel.feature.backup.service.BackupOutcome;
 import org.carrel.feature.backup.web.BackupInfo;
 import org.carrel.feature.backup.web.BackupPiece;
 import org.carrel.feature.backup.web.BackupResources;
@@ -82,7 +83,7 @@ public final class BackupCommand extends ApiCommand {
     public Integer call() throws IOException, InterruptedException, CommandException {
         List<String> missing = verify ? verify() : create();
         for (String what : missing) printlnError("missing: " + Formatting.clean(what));
-        return missing.isEmpty() ? ExitCode.OK.code() : ExitCode.UNAVAILABLE.code();
+        return BackupOutcome.failures(missing).isEmpty() ? ExitCode.OK.code() : ExitCode.UNAVAILABLE.code();
     }
 
     private List<String> verify() throws IOException, InterruptedException, CommandException {

@@ -145,7 +145,7 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
     }
 
     private Optional<Alert> alertIfIncomplete(Instant started) {
-        List<String> missing = directory.outcome(started).missing();
+        List<String> missing = BackupOutcome.failures(directory.outcome(started).missing());
         if (missing.isEmpty()) return Optional.empty();
         String more = missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more";
         return Optional.of(INCOMPLETE.with("file", directory.file(started), "missing", missing.getFirst() + more));

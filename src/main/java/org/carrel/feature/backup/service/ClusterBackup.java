@@ -108,7 +108,7 @@ public record ClusterBackup(
             List<String> files = missingFiles.messages();
             Completeness completeness = !parts.isEmpty()
                     ? Completeness.PARTS_MISSING
-                    : !files.isEmpty() ? Completeness.FILES_MISSING : Completeness.COMPLETE;
+                    : !BackupOutcome.failures(files).isEmpty() ? Completeness.FILES_MISSING : Completeness.COMPLETE;
             return new BackupOutcome(
                     completeness, Stream.concat(parts.stream(), files.stream()).toList());
         }

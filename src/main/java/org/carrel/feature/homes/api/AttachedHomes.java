@@ -9,6 +9,9 @@ import org.carrel.domain.user.Owner;
 
 /// The homes that sessions use in addition to their own: the writable group folders.
 public interface AttachedHomes {
+    /// Starts a message about a home that backups are not yet meant to include.
+    String NOTE = "note: ";
+
     /// Returns the sessions on this node that can write to each home. Must not block.
     Map<Owner, Set<SessionId>> writers();
 
