@@ -27,6 +27,7 @@ import org.carrel.feature.files.api.CollectedWork;
 import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
+import org.carrel.feature.files.api.StorageEraser;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAdditions;
@@ -147,6 +148,7 @@ public final class QuotasFeature implements Feature {
 
     private static void startTerms(NodeContext node, RunningNode running, FileEraser eraser) {
         node.closer.add(eraser).start();
+        node.extensions.provide(StorageEraser.class, eraser);
         node.extensions.provide(AlertSource.class, eraser);
         node.extensions.provide(HomeAlerts.class, eraser::activeAlerts);
         UserServices users = node.users;

@@ -2,9 +2,7 @@ package org.carrel.feature.courses.assignments;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -37,12 +35,15 @@ final class AssignmentScheduler implements AutoCloseable {
         void run(Assignment assignment) throws IOException, InterruptedException;
     }
 
+    /// Assignments wait in order, so that those which keep failing cannot hold up the others.
+    /// @param ids the assignments for which the job is running or waiting
+    private record JobQueue(Job job, Set<String> ids, Semaphore permits) {}
+
     private final AssignmentStore store;
     private final NodeName node;
     private final Predicate<NodeName> isReachableGateway;
     private final ExecutorService threads;
-    /// The IDs of the assignments for which each job is running.
-    private final Map<Job, Set<String>> running = new LinkedHashMap<>();
+    private final List<JobQueue> queues;
     private final Semaphore changes = new Semaphore(0);
     private final AtomicBoolean isStarted = new AtomicBoolean();
 
@@ -56,7 +57,9 @@ final class AssignmentScheduler implements AutoCloseable {
         this.node = node;
         this.isReachableGateway = isReachableGateway;
         this.threads = threads;
-        jobs.forEach(job -> running.put(job, ConcurrentHashMap.newKeySet()));
+        queues = jobs.stream()
+                .map(job -> new JobQueue(job, ConcurrentHashMap.newKeySet(), new Semaphore(job.maxConcurrent(), true)))
+                .toList();
     }
 
     void start() {
@@ -82,14 +85,14 @@ final class AssignmentScheduler implements AutoCloseable {
         for (Assignment assignment : store.all().toList()) {
             NodeName gateway = new NodeName(assignment.gateway().value());
             if (!gateway.equals(node) && isReachableGateway.test(gateway)) continue;
-            running.forEach((job, ids) -> {
-                if (ids.size() < job.maxConcurrent() && job.isDue(assignment) && ids.add(assignment.id()))
-                    execute(() -> run(job, assignment, ids));
-            });
+            for (JobQueue queue : queues)
+                if (queue.job().isDue(assignment) && queue.ids().add(assignment.id()))
+                    execute(() -> run(queue, assignment));
         }
     }
 
-    private void run(Job job, Assignment assignment, Set<String> runningIds) throws InterruptedException {
+    private void run(JobQueue queue, Assignment assignment) throws InterruptedException {
+        queue.permits().acquire();
         try {
             // If several gateways take over at the same time, the merge chooses one of them.
             store.recordProgress(
@@ -99,11 +102,12 @@ final class AssignmentScheduler implements AutoCloseable {
                                     ? known
                                     : known.withGateway(node, writer));
             Assignment current = store.find(assignment.id()).orElse(assignment);
-            if (current.gateway().value().equals(node.value())) job.run(current);
+            if (current.gateway().value().equals(node.value())) queue.job().run(current);
         } catch (IOException | RuntimeException failed) {
             LOG.error("could not process an assignment assignment={}", assignment.id(), failed);
         } finally {
-            runningIds.remove(assignment.id());
+            queue.ids().remove(assignment.id());
+            queue.permits().release();
         }
     }
 

@@ -8,6 +8,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.courses.api.CourseRosters;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.CollectedWork;
+import org.carrel.feature.files.api.StorageEraser;
 import org.carrel.feature.homes.api.Failovers;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.server.ClusterServices;
@@ -34,7 +35,10 @@ public final class Assignments {
         CourseFileSync sync = new CourseFileSync(storage, node.time);
         node.extensions.provide(CollectedWork.class, () -> storage.soleHolders(node.time.instant()));
         node.extensions.provide(AlertSource.class, new AssignmentAlerts(storage, node.time));
-        running.web().addRoutes(new CourseFileResources(storage, node.audit).routes());
+        StorageEraser eraser = home -> {
+            for (StorageEraser provided : node.extensions.all(StorageEraser.class)) provided.eraseFormerCopies(home);
+        };
+        running.web().addRoutes(new CourseFileResources(storage, eraser, node.audit).routes());
         NodeName local = node.settings.node().name();
         ClusterServices cluster = running.cluster();
         Handouts handouts = new Handouts(storage, sync, node.time);

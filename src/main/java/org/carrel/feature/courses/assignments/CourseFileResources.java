@@ -23,12 +23,13 @@ import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
+import org.carrel.feature.files.api.StorageEraser;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 
 /// Lets administrators find, download and delete the files of courses, including deleted courses.
-record CourseFileResources(CourseStorage storage, Audit audit) {
+record CourseFileResources(CourseStorage storage, StorageEraser eraser, Audit audit) {
     static final String LIST = ApiProtocol.ROOT + "/course-files";
     private static final String NOT_FOUND = "no course with this ID has files";
     private static final String UNAVAILABLE = "the course's storage is not available";
@@ -132,7 +133,10 @@ record CourseFileResources(CourseStorage storage, Audit audit) {
                 storage.store().changeFile(archive, (it, _) -> it.erase());
             recordAudit(call, "delete-files");
             for (HomePath path : paths) storage.homes().files().delete(own, path);
-            if (isDeleted) storage.store().recordCourse(course, new StoredCourse(stored.title(), version));
+            if (isDeleted) {
+                eraser.eraseFormerCopies(own);
+                storage.store().recordCourse(course, new StoredCourse(stored.title(), version));
+            }
             return Answer.empty(204);
         } catch (IOException failed) {
             throw call.refuse(409, "could not delete the course's files: " + failed.getMessage());

@@ -21,20 +21,22 @@ import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.files.api.StorageEraser;
 import org.carrel.feature.homes.api.LastHomeNodes;
 import org.carrel.launch.storage.FormerCopies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes the files of the accounts that `carrel end-term` has removed.
+/// Deletes the files of the accounts that `carrel end-term` has removed, and former copies of deleted storage.
 ///
 /// The request is a record in the replicated store, so a node that was down deletes its copies when it returns. The
 /// homes feature first sets a removed account's home, replica and snapshots aside. This class deletes only such
 /// directories, and therefore never touches a home that is in use or belongs to a system account.
 ///
 /// After an archive, a directory that may contain other work is kept and reported.
-public final class FileEraser implements AlertSource, AutoCloseable {
+public final class FileEraser implements AlertSource, StorageEraser, AutoCloseable {
     private static final AlertType NOT_ARCHIVED = AlertType.warning(
                     "files.not-archived",
                     "kept files of the removed user {user} on {node}, because they may contain work that is in no archive",
@@ -107,6 +109,12 @@ public final class FileEraser implements AlertSource, AutoCloseable {
         erased.awaitReplication();
     }
 
+    @Override
+    public void eraseFormerCopies(AccountId storage) throws IOException {
+        discarded.enforce(storage.value(), _ -> true);
+        discarded.awaitReplication();
+    }
+
     /// Asks all nodes to delete the copies that a removed account's archive includes.
     void requestArchived(AccountId removed, ArchivedHome home) throws IOException {
         archived.enforce(removed.value(), _ -> home);
@@ -136,6 +144,12 @@ public final class FileEraser implements AlertSource, AutoCloseable {
     }
 
     private Optional<Alert> process(StoredCopy copy) throws InterruptedException {
+        if (copy.user().is(Owner.Role.STORAGE))
+            return users.ofHome(copy.user())
+                            .flatMap(it -> discarded.get(it.value()))
+                            .orElse(false)
+                    ? erase(copy)
+                    : Optional.empty();
         List<AccountId> owners = possibleOwners(copy);
         List<String> keys =
                 owners.stream().flatMap(it -> requestKey(it).stream()).toList();

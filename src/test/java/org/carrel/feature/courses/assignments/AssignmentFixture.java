@@ -47,6 +47,7 @@ public final class AssignmentFixture implements CourseRosters {
     final List<Failovers.Failover> unreturned = new ArrayList<>();
     private HomeLocations locations = HomeLocations.EMPTY;
     final HomeInspector homes = new HomeInspector(files, users, () -> locations, (_, _) -> unreturned);
+    final List<AccountId> erased = new ArrayList<>();
     boolean isDeleted;
     final TestGateway first;
     private final Audit audit;
@@ -97,7 +98,7 @@ public final class AssignmentFixture implements CourseRosters {
     public List<Route> routes() {
         return Stream.concat(
                         first.resources.routes().stream(),
-                        new CourseFileResources(first.storage, audit).routes().stream())
+                        new CourseFileResources(first.storage, erased::add, audit).routes().stream())
                 .toList();
     }
 

@@ -317,6 +317,7 @@ class CourseStorageTest extends AssignmentSteps {
                 .isEqualTo(403);
         assertThat(asAdmin("DELETE", FILES).status()).isEqualTo(204);
         assertThat(files.stored.headMap("lea")).isEmpty();
+        assertThat(course.erased).containsExactly(course.homes.storageOf("stats"));
         assertThat(RestApiFixture.body(asAdmin("GET", CourseFileResources.LIST)).get("items"))
                 .isEmpty();
     }
@@ -333,6 +334,14 @@ class CourseStorageTest extends AssignmentSteps {
         course.relocate(STORAGE);
         retry();
         assertThat(archives()).singleElement().asString().contains(kept);
+        assertThat(course.erased).isEmpty();
+    }
+
+    @Test
+    void many_equal_deadlines_are_met_without_waiting_for_the_next_check() throws Exception {
+        for (int i = 0; i < 20; i++) handOut();
+        advance(HOUR);
+        assertThat(archives()).hasSize(20);
     }
 
     @Test

@@ -21,6 +21,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.FileEntry;
@@ -93,6 +94,16 @@ class TermServiceTest {
         assertThat(users.account(ADA)).isEmpty();
         users.enable(ADA);
         assertThatThrownBy(() -> terms.remove(STATS, ada, true)).hasMessageContaining("out of date");
+    }
+
+    @Test
+    void only_the_former_copies_of_a_deleted_storage_are_erased() throws Exception {
+        for (String name : List.of("course.deleted", "course.kept"))
+            fixture.setAside.add(new StoredCopy(
+                    Owner.Role.STORAGE.of(name), StoredCopy.Kind.HELD, "1", StoredCopy.Content.FILES, HomeLabel.NONE));
+        fixture.eraser.eraseFormerCopies(new AccountId("_data.course.deleted~0"));
+        fixture.eraser.eraseAll();
+        assertThat(fixture.setAside).extracting(it -> it.user().value()).containsExactly("_data.course.kept");
     }
 
     @Test
