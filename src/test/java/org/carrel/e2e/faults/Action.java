@@ -69,6 +69,7 @@ enum Action {
     EXTEND_DEADLINE(3, (it, at) -> it.assignments.extendDeadline(at), "setDeadline"),
     COLLECT(4, (it, at) -> it.assignments.collect(at), "collectWork", "setDeadline"),
     DELETE_ASSIGNMENT(1, (it, at) -> it.assignments.delete(at), "deleteAssignment"),
+    DELETE_COURSE_FILES(1, (it, at) -> it.assignments.deleteUnusedFiles(at), "deleteCourseFiles"),
 
     START_LONG_SESSION(6, (it, at) -> it.longSessions.start(at), "startSession"),
     RENAME_APPS(2, (it, at) -> it.settings.renameApps(at), "carrel apply", "applyRevision", "uploadRevisionFile"),

@@ -84,6 +84,13 @@ final class Assignments {
         return "deleted " + assignment.name;
     }
 
+    /// The archives of the course's remaining assignments must stay.
+    String deleteUnusedFiles(Gateway at) throws Exception {
+        Course course = pick.any(courses.all);
+        Response response = at.withAdminToken("DELETE", "course-files/" + course.id(), Map.of());
+        return (response.isOk() ? "deleted the unused files of " : "deleted no files of ") + course.id();
+    }
+
     private static String setDeadline(Gateway at, Assignment assignment, Instant time) throws Exception {
         String text = time.truncatedTo(ChronoUnit.SECONDS).toString();
         return assignment.deadline.change(
