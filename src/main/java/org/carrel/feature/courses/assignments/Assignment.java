@@ -124,6 +124,11 @@ public record Assignment(
         return List.copyOf(all.values());
     }
 
+    /// Returns whether the work was collected, and no deadline or collection is pending.
+    boolean isCollected() {
+        return !collections.isEmpty() && collectionsAt(Instant.MAX).stream().allMatch(WorkCollection::hasArchive);
+    }
+
     Assignment withDeadline(Deadline next, Instant now, String writer) {
         return new Assignment(definition, deadline.setAt(now, next, writer), gateway, collections, deleted);
     }

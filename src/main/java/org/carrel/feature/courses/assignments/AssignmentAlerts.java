@@ -60,8 +60,10 @@ record AssignmentAlerts(CourseStorage storage, InstantSource time) implements Al
         StoredFile state = storage.store().stateOf(file);
         StoredFile.Problem problem = state.problem().value();
         if (state.isLost() && !state.erased()) return alert(LOST, file, "cause", problem.message());
-        if (!problem.message().isEmpty() && !problem.isMissing() && storage.lacks(file))
-            return alert(UNPROTECTED, file, "cause", problem.message());
+        if (!problem.message().isEmpty()
+                && !problem.isMissing()
+                && storage.lacks(file)
+                && !wasDiscarded(assignment, file)) return alert(UNPROTECTED, file, "cause", problem.message());
         if (assignment.deleted()
                 || now.isAfter(finished.plus(UNREAD_NOTICE_TIME))
                 || !collection.equals(assignment.collectionsAt(now).getFirst())) return Optional.empty();
@@ -70,6 +72,15 @@ record AssignmentAlerts(CourseStorage storage, InstantSource time) implements Al
                 .filter(it -> it.outcome().equals(WorkReceipt.FAILED))
                 .count();
         return unread == 0 ? Optional.empty() : alert(UNREAD, file, "count", unread);
+    }
+
+    /// In Carrel 0.10.0, an archive ended with its course and its lecturer. That needs no attention after an upgrade.
+    private boolean wasDiscarded(Assignment assignment, CourseFile file) {
+        StoredFile state = storage.store().stateOf(file);
+        return state.stored() == null
+                && state.holder() == null
+                && !storage.isActive(assignment)
+                && storage.homes().currentOwner(file.requester()).isEmpty();
     }
 
     private Optional<Alert> alert(AlertType type, CourseFile file, String name, Object value) {

@@ -131,7 +131,9 @@ final class Handouts implements AssignmentScheduler.Job {
         Optional<Delivery> earlier = store.deliveryOf(assignment, student);
         // Carrel 0.10.0 left no marker.
         HomePath evidence = earlier.isPresent() ? definition.handoutMarker() : definition.studentFolder();
-        long added = wasSent && homes.exists(student, evidence, FileSource.HOME)
+        // Without a marker, a folder that is missing after its collection was probably removed by the student.
+        boolean isSettled = earlier.isEmpty() && assignment.isCollected();
+        long added = wasSent && (isSettled || homes.exists(student, evidence, FileSource.HOME))
                 ? 0
                 : storage.require(CourseFile.handout(definition))
                         .copyHandout(files, student, definition.studentFolder())

@@ -90,7 +90,7 @@ final class StudentFolder {
     void addFormerHomes(ZipWriter zip, Optional<Delivery> delivery) throws IOException {
         if (outcome.equals(WorkReceipt.FAILED)) return;
         if (delivery.filter(Delivery::wasRepeated).isPresent())
-            remarks.add("the handout was sent again after the home had moved, so earlier work may be missing");
+            noteFailover("the handout was sent again after the home had moved, so earlier work may be missing");
         HomeVersion first = delivery.map(Delivery::first).orElse(HomeVersion.NONE);
         // In this order, one of the two steps notices files that arrive in the meantime.
         for (var failover : inspect(() -> homes.unreturnedSince(student, first)).orElse(List.of()))
@@ -110,8 +110,11 @@ final class StudentFolder {
                 addTree(zip, prefix, tree);
             }
             // Often only hidden files differ, such as an editor's history.
-            if (fileCount + remarks.size() > before)
-                noteFailover("other versions of files, from a failed node, are in " + prefix);
+            if (fileCount + remarks.size() == before) continue;
+            // A student can create such a folder, so its name alone does not prove a failure.
+            if (homes.versionOf(student.account()).replaces(first))
+                noteFailover("the home has moved, and other versions of files are in " + prefix);
+            else remarks.add("other versions of files, of unknown origin, are in " + prefix);
         }
     }
 

@@ -194,7 +194,7 @@ class CourseStorageTest extends AssignmentSteps {
         advance(HOUR);
         assertThat(seenBy("lea").get("waiting")).isEmpty();
         assertThat(archive()).containsKey("students/s1/task.R");
-        assertThat(archive().get("summary.csv")).contains("sent again");
+        assertThat(archive().get("summary.csv")).contains(",incomplete,", "sent again");
     }
 
     @Test
@@ -208,8 +208,17 @@ class CourseStorageTest extends AssignmentSteps {
     }
 
     @Test
+    void a_folders_name_does_not_prove_a_failover() throws Exception {
+        handOut();
+        files.put("s1/" + RETURNED + folder + "task.R", "solved");
+        advance(HOUR);
+        assertThat(archive().get("summary.csv")).contains(",complete,", "unknown origin");
+    }
+
+    @Test
     void work_that_a_failed_node_returned_is_collected_and_nothing_else() throws Exception {
         handOut();
+        course.relocate(STUDENT);
         files.put("s1/" + RETURNED + folder + "task.R", "solved");
         files.put("s1/" + RETURNED + "/diary", "private");
         files.put("s1/" + RETURNED + " (2)" + folder + ".Rhistory", "hidden");
@@ -295,8 +304,26 @@ class CourseStorageTest extends AssignmentSteps {
     }
 
     @Test
+    void a_term_that_ended_before_the_upgrade_raises_no_alert() throws Exception {
+        collectWithEarlierVersion();
+        course.users.remove("lea");
+        course.isDeleted = true;
+        retry();
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void an_earlier_versions_handout_is_not_repeated_after_its_collection() throws Exception {
+        collectWithEarlierVersion();
+        course.relocate(STUDENT);
+        retry();
+        assertThat(files.stored.tailMap("s1")).isEmpty();
+    }
+
+    @Test
     void an_earlier_versions_handout_is_repeated_only_after_a_failover() throws Exception {
         collectWithEarlierVersion();
+        post(path + "/deadline", new DeadlineRequest(course.clock.instant().plus(HOUR)));
         retry();
         assertThat(files.stored.tailMap("s1")).isEmpty();
         course.relocate(STUDENT);

@@ -100,7 +100,11 @@ class TermServiceTest {
     void only_the_former_copies_of_a_deleted_storage_are_erased() throws Exception {
         for (String name : List.of("course.deleted", "course.kept"))
             fixture.setAside.add(new StoredCopy(
-                    Owner.Role.STORAGE.of(name), StoredCopy.Kind.HELD, "1", StoredCopy.Content.FILES, HomeLabel.NONE));
+                    Owner.Role.STORAGE.of(name),
+                    StoredCopy.Kind.HELD,
+                    "20261001-080000-000",
+                    StoredCopy.Content.FILES,
+                    HomeLabel.NONE));
         fixture.eraser.eraseFormerCopies(new AccountId("_data.course.deleted~0"));
         fixture.eraser.eraseAll();
         assertThat(fixture.setAside).extracting(it -> it.user().value()).containsExactly("_data.course.kept");
