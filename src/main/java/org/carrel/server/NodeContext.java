@@ -71,5 +71,6 @@ public final class NodeContext {
                 ? Optional.of(closer.add(
                         new MailQueue(Mailer.create(server.get()), server.get().perMinute(), time)))
                 : Optional.empty();
+        mail.ifPresent(queue -> extensions.provide(AlertSource.class, queue));
     }
 }

@@ -111,7 +111,11 @@ class AlertMailTest {
     }
 
     private List<String> mails(String problem) {
-        return server.mails().stream().filter(it -> it.contains(problem)).toList();
+        // Quoted-printable encoding breaks long lines.
+        return server.mails().stream()
+                .map(it -> it.replace("=\r\n", ""))
+                .filter(it -> it.contains(problem))
+                .toList();
     }
 
     private void awaitMails(String problem, int count) throws Exception {

@@ -6,28 +6,38 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.carrel.base.Alert;
+import org.carrel.base.AlertSource;
+import org.carrel.base.AlertType;
 import org.carrel.base.OnDemandLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends all of a node's email: over one connection at a time, at a limited rate, and again after a temporary failure
 /// (ADR 95). The queue is kept in memory, and has no thread while it is empty.
-public final class MailQueue implements Mailer, AutoCloseable {
+public final class MailQueue implements Mailer, AlertSource, AutoCloseable {
+    private static final AlertType DROPPED = AlertType.warning(
+                    "notify.mail-dropped",
+                    "could not send an email ({email}): {cause}",
+                    "check the address and the settings in `mail`. Carrel's log lists all"
+                            + " such emails. This notice disappears after a day")
+            .clusterWide();
+
     private static final Logger log = LoggerFactory.getLogger(MailQueue.class);
     /// The limit applies to each priority, so that bulk mail cannot crowd out other mail.
     static final int MAX_QUEUED = 10_000;
     /// How long `send` waits for its turn and retries.
     static final Duration SEND_TIMEOUT = Duration.ofSeconds(10);
     static final Duration MAX_AGE = Duration.ofDays(1);
+    private static final Duration ALERT_DURATION = Duration.ofDays(1);
     private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(15);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
@@ -35,8 +45,11 @@ public final class MailQueue implements Mailer, AutoCloseable {
     private final Mailer server;
     private final InstantSource time;
     private final MailPace pace;
-    private final Map<Priority, Set<Entry>> waiting = new EnumMap<>(Priority.class);
+    private final Map<Priority, Map<Object, Entry>> waiting = new EnumMap<>(Priority.class);
     private final OnDemandLoop loop = new OnDemandLoop("mail", CHECK_INTERVAL, this::sendDue);
+    private volatile Optional<Dropped> lastDropped = Optional.empty();
+
+    private record Dropped(Alert alert, Instant shownUntil) {}
 
     public enum Priority {
         /// The caller waits for the result.
@@ -50,8 +63,9 @@ public final class MailQueue implements Mailer, AutoCloseable {
         void run(Mailer server) throws IOException;
     }
 
-    private static final class Entry {
+    private final class Entry {
         final Priority priority;
+        final Object key;
         final Job job;
         final Instant deadline;
         final CompletableFuture<Optional<IOException>> outcome = new CompletableFuture<>();
@@ -59,15 +73,19 @@ public final class MailQueue implements Mailer, AutoCloseable {
         Duration retryDelay = FIRST_RETRY_DELAY;
         IOException failure = new TemporaryMailException("too many other emails are waiting; try again later");
 
-        Entry(Priority priority, Job job, Instant deadline) {
+        Entry(Priority priority, Object key, Job job, Instant deadline) {
+            this.key = key;
             this.priority = priority;
             this.job = job;
             this.deadline = deadline;
         }
 
         void giveUp() {
-            if (priority != Priority.AWAITED) log.warn("could not send an email cause=\"{}\"", failure.getMessage());
             outcome.complete(Optional.of(failure));
+            if (priority == Priority.AWAITED) return;
+            log.warn("could not send an email {} cause=\"{}\"", key, failure.getMessage());
+            Alert alert = DROPPED.with("email", key, "cause", failure.getMessage());
+            lastDropped = Optional.of(new Dropped(alert, time.instant().plus(ALERT_DURATION)));
         }
     }
 
@@ -80,8 +98,11 @@ public final class MailQueue implements Mailer, AutoCloseable {
     /// Sends the email ahead of those in the background. After a failure, the email is no longer in the queue.
     @Override
     public void send(Mail mail) throws IOException {
-        Entry entry =
-                new Entry(Priority.AWAITED, it -> it.send(mail), time.instant().plus(SEND_TIMEOUT));
+        Entry entry = new Entry(
+                Priority.AWAITED,
+                new Object(),
+                it -> it.send(mail),
+                time.instant().plus(SEND_TIMEOUT));
         add(entry);
         try {
             Optional<IOException> failure = entry.outcome.get(1, TimeUnit.MINUTES);
@@ -97,13 +118,15 @@ public final class MailQueue implements Mailer, AutoCloseable {
     }
 
     /// Runs the job in the background, and retries it for up to `MAX_AGE`.
-    public void submit(Priority priority, Job job) {
-        add(new Entry(priority, job, time.instant().plus(MAX_AGE)));
+    /// @param key log fields that identify the email. The job is ignored if one with this key is waiting
+    public void submit(Priority priority, String key, Job job) {
+        add(new Entry(priority, key, job, time.instant().plus(MAX_AGE)));
     }
 
     private synchronized void add(Entry entry) {
-        Set<Entry> entries = waiting.computeIfAbsent(entry.priority, _ -> new LinkedHashSet<>());
-        if (entries.size() < MAX_QUEUED) entries.add(entry);
+        Map<Object, Entry> entries = waiting.computeIfAbsent(entry.priority, _ -> new LinkedHashMap<>());
+        if (entries.containsKey(entry.key)) return;
+        if (entries.size() < MAX_QUEUED) entries.put(entry.key, entry);
         else entry.giveUp();
         loop.request();
     }
@@ -117,8 +140,8 @@ public final class MailQueue implements Mailer, AutoCloseable {
     }
 
     private synchronized Optional<Entry> takeDue(Instant now) {
-        for (Set<Entry> entries : waiting.values())
-            for (var each = entries.iterator(); each.hasNext(); ) {
+        for (Map<Object, Entry> entries : waiting.values())
+            for (var each = entries.values().iterator(); each.hasNext(); ) {
                 Entry entry = each.next();
                 if (now.isAfter(entry.deadline)) entry.giveUp();
                 if (entry.outcome.isDone()) each.remove();
@@ -160,7 +183,13 @@ public final class MailQueue implements Mailer, AutoCloseable {
     }
 
     synchronized int size() {
-        return waiting.values().stream().mapToInt(Set::size).sum();
+        return waiting.values().stream().mapToInt(Map::size).sum();
+    }
+
+    @Override
+    public List<Alert> activeAlerts() {
+        return lastDropped.filter(it -> time.instant().isBefore(it.shownUntil())).map(Dropped::alert).stream()
+                .toList();
     }
 
     @Override

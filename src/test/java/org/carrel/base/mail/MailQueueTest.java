@@ -34,7 +34,7 @@ class MailQueueTest {
     }
 
     private void submit(MailQueue.Priority priority, String subject) {
-        queue.submit(priority, server -> server.send(mail(subject)));
+        queue.submit(priority, subject, server -> server.send(mail(subject)));
     }
 
     @AfterEach
@@ -49,6 +49,7 @@ class MailQueueTest {
         clock.advance(Duration.ofSeconds(1));
         Await.until("an email is retried", () -> attempts.size() > 3);
         assertThat(attempts).containsExactly("unknown", "deferred", "good", "deferred");
+        assertThat(queue.activeAlerts()).singleElement().asString().contains("no such mailbox");
     }
 
     @Test
@@ -67,6 +68,13 @@ class MailQueueTest {
         clock.advance(Duration.ofSeconds(3));
         Await.until("one more email is sent", () -> attempts.size() > 5);
         assertThat(attempts).hasSize(6).endsWith("urgent");
+    }
+
+    @Test
+    void an_email_that_is_already_waiting_is_not_queued_again() throws Exception {
+        for (int i = 0; i < 5; i++) queue.send(mail("burst"));
+        for (String subject : List.of("a", "b", "a")) submit(MailQueue.Priority.BULK, subject);
+        assertThat(queue.size()).isEqualTo(2);
     }
 
     @Test

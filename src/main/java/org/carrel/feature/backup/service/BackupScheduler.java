@@ -29,10 +29,12 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
             "fix the cause, and check that the directory is owned by the user that Carrel runs as. Carrel"
                     + " tries again within an hour; to create a backup now, run: carrel backup FILE");
     private static final AlertType INCOMPLETE = AlertType.error(
-            "backup.incomplete",
-            "the backup {file} is incomplete: {missing}",
-            "see the log for a full list of what was not backed up. Fix the cause,"
-                    + " then create a new backup with: carrel backup FILE");
+                    "backup.incomplete",
+                    "the backup {file} is incomplete: {missing}",
+                    "see the log for a full list of what was not backed up. Fix the cause,"
+                            + " then create a new backup with: carrel backup FILE")
+            // An unreadable file must not hide the later loss of a whole home or node.
+            .per("completeness");
 
     private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
     /// The delay between startup and the first check for a due backup. It gives this node time to join its cluster.
@@ -145,10 +147,17 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
     }
 
     private Optional<Alert> alertIfIncomplete(Instant started) {
-        List<String> missing = BackupOutcome.failures(directory.outcome(started).missing());
+        BackupOutcome outcome = directory.outcome(started);
+        List<String> missing = BackupOutcome.failures(outcome.missing());
         if (missing.isEmpty()) return Optional.empty();
         String more = missing.size() == 1 ? "" : ", and " + (missing.size() - 1) + " more";
-        return Optional.of(INCOMPLETE.with("file", directory.file(started), "missing", missing.getFirst() + more));
+        return Optional.of(INCOMPLETE.with(
+                "file",
+                directory.file(started),
+                "missing",
+                missing.getFirst() + more,
+                "completeness",
+                outcome.completeness()));
     }
 
     @Override

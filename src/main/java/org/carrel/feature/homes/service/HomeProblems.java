@@ -29,6 +29,13 @@ final class HomeProblems {
                     type, Stream.of(namesAndValues).map(String::valueOf).toList());
         }
 
+        /// A type that is declared per user is not grouped, so that administrators are notified of each further user.
+        private Stream<Alert> alerts(List<Owner> users) {
+            return type.subject().contains("users")
+                    ? users.stream().map(it -> about(formatUsers(List.of(it))))
+                    : Stream.of(about(formatUsers(users)));
+        }
+
         private Alert about(String users) {
             return type.with(Stream.concat(namesAndValues.stream(), Stream.of("users", users))
                     .toArray());
@@ -61,7 +68,7 @@ final class HomeProblems {
         problems.forEach((user, problem) ->
                 users.computeIfAbsent(problem, _ -> new ArrayList<>()).add(user));
         return users.entrySet().stream()
-                .map(each -> each.getKey().about(formatUsers(each.getValue())))
+                .flatMap(each -> each.getKey().alerts(each.getValue()))
                 .sorted(Comparator.comparing(Alert::what))
                 .limit(AlertSource.MAX_ALERTS)
                 .toList();

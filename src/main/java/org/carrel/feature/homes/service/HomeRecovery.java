@@ -38,19 +38,21 @@ final class HomeRecovery {
             "This is expected if you replaced the disk of {node} or restored it from a backup."
                     + " Otherwise, check the disk. This notice disappears after a day");
     private static final AlertType FAILED = AlertType.error(
-            "files.recovery-failed",
-            "the files of {users} are missing or outdated on {node}, and could not be"
-                    + " recovered from the replica on {holder}: {cause}",
-            "Carrel will retry. If {holder} runs an earlier version of Carrel, upgrade that node");
+                    "files.recovery-failed",
+                    "the files of {users} are missing or outdated on {node}, and could not be"
+                            + " recovered from the replica on {holder}: {cause}",
+                    "Carrel will retry. If {holder} runs an earlier version of Carrel, upgrade that node")
+            .per("users");
     private static final AlertType WAITING = AlertType.error(
             "files.recovery-waiting",
             "the files of {users} are missing on {node}, and a node that may have their replica is not responding",
             "Start the nodes that are not responding. To continue with an empty home directory"
                     + " instead, run `carrel home move USER NODE --without-files`");
     private static final AlertType LOST = AlertType.error(
-            "files.lost",
-            "the files of {users} are missing on {node} and have no replica",
-            "Restore the files from a backup. Otherwise, the next session starts with an empty home directory");
+                    "files.lost",
+                    "the files of {users} are missing on {node} and have no replica",
+                    "Restore the files from a backup. Otherwise, the next session starts with an empty home directory")
+            .per("users");
 
     private static final Logger log = LoggerFactory.getLogger(HomeRecovery.class);
     /// How long the notice about a recovery is shown to administrators.

@@ -67,7 +67,11 @@ public final class ReportMail implements RunListener {
     public void finished(PublishedApp app, Run run) {
         MailQueue.Priority priority = run.succeeded() ? MailQueue.Priority.BULK : MailQueue.Priority.NORMAL;
         for (UserId user : run.succeeded() ? parts.subscriptions().of(app.guid()) : app.owners())
-            parts.queue().submit(priority, mailer -> send(mailer, app.guid(), run, user));
+            parts.queue()
+                    .submit(
+                            priority,
+                            "app=%s version=%s user=%s".formatted(app.guid(), run.version(), user),
+                            mailer -> send(mailer, app.guid(), run, user));
     }
 
     private void send(Mailer mailer, String guid, Run run, UserId user) throws IOException {

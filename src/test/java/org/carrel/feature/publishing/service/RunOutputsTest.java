@@ -394,9 +394,9 @@ class RunOutputsTest {
         permit(ADA, others.get(1), others.get(2), others.get(3));
 
         mail.finished(app(), run("monday"));
+        Mail first = nextMail();
         mail.finished(app(), run("tuesday"));
 
-        Mail first = nextMail();
         assertThat(first.to()).hasToString("ada@lab.example");
         assertThat(first.text())
                 .contains("https://lab.example/content/" + guid + "/", "https://lab.example/reports/" + guid);
