@@ -2,28 +2,37 @@ package org.carrel.auth.file;
 
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.auth.Account;
+import org.carrel.auth.file.UsersFileContent.Entry;
 import org.carrel.base.file.Rewrites;
+import org.carrel.domain.app.Audience;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Remembers the users who have just disappeared from the end of the users file, which may still be being written.
 /// Any thread may read an instance while one thread updates it.
 final class MissingLines {
+    private static final Logger log = LoggerFactory.getLogger(MissingLines.class);
+
     private final InstantSource time;
     private final Map<UserId, Missing> missing = new ConcurrentHashMap<>();
 
-    /// The text before the current rewrite, with which an unfinished last line is compared.
-    private String reference = "";
+    /// Whether the file ended with a line break before the current rewrite.
+    private boolean expectsLineBreak;
     private volatile String unfinishedLine = "";
     private Instant unfinishedUntil = Instant.MIN;
     private Optional<UserId> lastUser = Optional.empty();
     private volatile boolean endsWithLineBreak;
 
-    private record Missing(Account account, Instant until) {}
+    private record Missing(Entry entry, Instant until) {}
 
     MissingLines(InstantSource time) {
         this.time = time;
@@ -34,12 +43,12 @@ final class MissingLines {
         Instant now = time.instant();
         missing.values().removeIf(it -> !now.isBefore(it.until()));
         String finished = text.substring(0, text.lastIndexOf('\n') + 1);
-        String usable = isUnfinished(text.substring(finished.length()), now) ? finished : text;
+        String usable = isUnfinished(text.substring(finished.length()), before, now) ? finished : text;
         UsersFileContent content = UsersFileContent.parse(usable, before.entries());
         if (lastUser.filter(user -> !content.entries().containsKey(user)).isPresent())
             before.entries().forEach((user, entry) -> {
                 if (!content.entries().containsKey(user))
-                    missing.put(user, new Missing(entry.account(), now.plus(Rewrites.TIMEOUT)));
+                    missing.put(user, new Missing(entry, now.plus(Rewrites.TIMEOUT)));
             });
         lastUser = usable.lines()
                 .map(line -> line.split(":", 2)[0].strip())
@@ -47,18 +56,43 @@ final class MissingLines {
                 .map(UserId::new)
                 .filter(content.entries()::containsKey)
                 .reduce((_, last) -> last);
-        if (usable.equals(text) && content.entries().keySet().containsAll(missing.keySet())) reference = text;
         endsWithLineBreak = text.endsWith("\n");
+        if (usable.equals(text) && content.entries().keySet().containsAll(missing.keySet()))
+            expectsLineBreak = endsWithLineBreak;
         return content;
     }
 
-    private boolean isUnfinished(String line, Instant now) {
+    private boolean isUnfinished(String line, UsersFileContent before, Instant now) {
         if (!line.equals(unfinishedLine)) unfinishedUntil = now.plus(Rewrites.TIMEOUT);
-        boolean isCut = !line.isEmpty()
-                && now.isBefore(unfinishedUntil)
-                && reference.lines().anyMatch(old -> old.startsWith(line) && !old.equals(line));
+        boolean isCut = now.isBefore(unfinishedUntil)
+                && UsersFileContent.parse(line).entries().values().stream().anyMatch(it -> mayBeCut(it, before));
+        if (isCut && !line.equals(unfinishedLine))
+            log.info(
+                    "the last line of the users file has no line break, and is ignored for now seconds={}",
+                    Rewrites.TIMEOUT.toSeconds());
         unfinishedLine = isCut ? line : "";
         return isCut;
+    }
+
+    /// Many editors write no final line break, so a last line waits only if a cut would explain a change of rights.
+    /// The groups decide even if the hash is new, because a generator may use a new salt on each run.
+    private boolean mayBeCut(Entry line, UsersFileContent before) {
+        Map<UserId, Entry> known = new HashMap<>(before.entries());
+        missing.forEach((user, it) -> known.putIfAbsent(user, it.entry()));
+        Entry old = known.get(line.account().user());
+        if (old != null && isStartOf(line.hash().text(), old.hash().text())) return true;
+        Set<String> had = old == null ? Set.of() : old.account().groups();
+        Set<String> has = line.account().groups();
+        if (!has.containsAll(had) && (expectsLineBreak || had.containsAll(has))) return true;
+        List<String> gained = has.stream().filter(it -> !had.contains(it)).toList();
+        if (expectsLineBreak && gained.contains(Audience.ADMINISTRATORS)) return true;
+        return known.values().stream()
+                .flatMap(it -> it.account().groups().stream())
+                .anyMatch(group -> gained.stream().anyMatch(it -> isStartOf(it, group)));
+    }
+
+    private static boolean isStartOf(String part, String whole) {
+        return whole.startsWith(part) && !whole.equals(part);
     }
 
     /// Call this once the content is in use, so that a reader always finds a user in one of the two.
@@ -67,7 +101,7 @@ final class MissingLines {
     }
 
     Optional<Account> find(Owner user) {
-        return Optional.ofNullable(missing.get(user)).map(Missing::account);
+        return Optional.ofNullable(missing.get(user)).map(it -> it.entry().account());
     }
 
     /// Returns false if the file is whole, or if it looks as if somebody has deleted its last line.

@@ -114,4 +114,26 @@ class CombinedUsersTest {
         assertThat(List.of(service.setGroups(ADA, Set.of("lab")), service.setPassword(ADA, AuthNode.hash("new"))))
                 .hasOnlyElementsOfType(UserService.Outcome.Refused.class);
     }
+
+    @Test
+    void a_cut_is_noticed_in_a_line_with_a_new_hash_or_a_new_user() throws Exception {
+        String hash = AuthNode.hash("new").text();
+        for (String groups : List.of("", ":", ":admin", ":lab", ":lab,admin")) {
+            rewrite(FIRST_LINE + "ada:" + hash + groups);
+            assertThat(users.statusOf(ADA)).as(groups).isEqualTo(new UserStatus.Missing());
+            rewrite(COMPLETE);
+        }
+        rewrite(COMPLETE + "zoe:" + hash + ":admin");
+        assertThat(users.find(new UserId("zoe"))).isEmpty();
+    }
+
+    @Test
+    void a_new_password_or_user_needs_no_final_line_break() throws Exception {
+        String hash = AuthNode.hash("new").text();
+        rewrite(FIRST_LINE + "ada:" + hash + ":admin-office,lab");
+        assertThat(users.statusOf(ADA)).isEqualTo(new UserStatus.Active(GROUPS));
+        rewrite(COMPLETE);
+        rewrite(COMPLETE + "zoe:" + hash + ":lab");
+        assertThat(users.find(new UserId("zoe"))).isPresent();
+    }
 }
