@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
+import org.carrel.config.OutdatedSettings;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.session.End;
@@ -87,7 +88,7 @@ final class FolderGrants {
 
     /// Checks all sessions once. Only one thread at a time may call this method.
     /// @return whether any session still has folders
-    boolean enforce(Function<SessionId, Optional<Session>> sessions, Stopper stopper)
+    boolean enforce(OutdatedSettings outdated, Function<SessionId, Optional<Session>> sessions, Stopper stopper)
             throws IOException, InterruptedException {
         for (var grant : grants.entrySet()) {
             SessionId id = grant.getKey();
@@ -98,7 +99,7 @@ final class FolderGrants {
                 absences.remove(id);
                 Files.deleteIfExists(directory.resolve(id.value()));
             } else if (!(session.get().state() instanceof SessionState.Draining)) {
-                Optional<GroupFolder> lost = lostFolder(session.get(), grant.getValue());
+                Optional<GroupFolder> lost = lostFolder(session.get(), grant.getValue(), outdated);
                 if (lost.isPresent())
                     stopper.stop(
                             id,
@@ -111,9 +112,11 @@ final class FolderGrants {
         return !grants.isEmpty();
     }
 
-    private Optional<GroupFolder> lostFolder(Session session, Granted granted) {
+    private Optional<GroupFolder> lostFolder(Session session, Granted granted, OutdatedSettings outdated) {
         UserStatus user = users.of((UserId) session.owner(), session.account());
         return granted.folders().stream()
+                // Outdated settings must not stop a session, but no revision gives a folder to a disabled user.
+                .filter(folder -> !(user instanceof UserStatus.Active && outdated.covers("folders." + folder.name())))
                 .filter(folder -> settings.get().stream()
                         .noneMatch(it -> it.folder().equals(folder) && AccessPolicy.mayKeepFolder(user, it.groups())))
                 .findFirst();

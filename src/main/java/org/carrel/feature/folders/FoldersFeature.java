@@ -68,9 +68,10 @@ public final class FoldersFeature implements Feature {
             OnDemandLoop checks = node.closer.add(new OnDemandLoop(
                     "folder-members",
                     MEMBERSHIP_CHECK_INTERVAL,
-                    // Outdated settings must not stop a session.
-                    () -> node.apps.configured.outdated().covers("folders")
-                            || grants.enforce(id -> agent.current().session(id), agent::stop)));
+                    () -> grants.enforce(
+                            node.apps.configured.outdated(),
+                            id -> agent.current().session(id),
+                            agent::stop)));
             grants.subscribe(checks::request);
             OnDemandLoop storage = node.closer.add(new OnDemandLoop(
                     "folder-storage",

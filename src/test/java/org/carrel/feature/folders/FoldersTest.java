@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.config.OutdatedSettings;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.session.Session;
@@ -33,6 +34,8 @@ class FoldersTest {
 
     @TempDir
     Path directory;
+
+    private OutdatedSettings outdated = OutdatedSettings.NONE;
 
     private int upload(String folder, String content, String user, String... groups) throws Exception {
         return fixture.sendWithCsrf(TestRequest.post("/api/v1/folders/" + folder + "/content")
@@ -118,10 +121,21 @@ class FoldersTest {
         assertThat(stopsAfterRestart(List.of(), MEMBER)).isTrue();
     }
 
+    @Test
+    void an_outdated_folder_is_taken_only_from_a_disabled_user() throws Exception {
+        new FolderGrants(directory, () -> SETTINGS, (_, _) -> MEMBER).add(SESSION.id(), List.of(LAB));
+        UserStatus outsider = new UserStatus.Active(Set.of("other"));
+        outdated = OutdatedSettings.ALL;
+        assertThat(stopsAfterRestart(SETTINGS, outsider)).isFalse();
+        assertThat(stopsAfterRestart(SETTINGS, new UserStatus.Disabled())).isTrue();
+        outdated = new OutdatedSettings(Set.of("folders.unrelated.groups"));
+        assertThat(stopsAfterRestart(SETTINGS, outsider)).isTrue();
+    }
+
     private boolean stopsAfterRestart(List<FolderSettings> settings, UserStatus user) throws Exception {
         List<SessionId> stopped = new ArrayList<>();
         new FolderGrants(directory, () -> settings, (_, _) -> user)
-                .enforce(_ -> Optional.of(SESSION), (id, _) -> stopped.add(id));
+                .enforce(outdated, _ -> Optional.of(SESSION), (id, _) -> stopped.add(id));
         return stopped.contains(SESSION.id());
     }
 
@@ -129,8 +143,9 @@ class FoldersTest {
     void a_grant_lasts_from_before_its_session_is_listed_until_it_ends() throws Exception {
         FolderGrants grants = new FolderGrants(directory, () -> SETTINGS, (_, _) -> MEMBER);
         grants.add(SESSION.id(), List.of(LAB));
-        assertThat(grants.enforce(_ -> Optional.empty(), (_, _) -> {})).isTrue();
-        assertThat(grants.enforce(_ -> Optional.of(ManySessions.ended(SESSION)), (_, _) -> {}))
+        assertThat(grants.enforce(outdated, _ -> Optional.empty(), (_, _) -> {}))
+                .isTrue();
+        assertThat(grants.enforce(outdated, _ -> Optional.of(ManySessions.ended(SESSION)), (_, _) -> {}))
                 .isFalse();
         assertThat(directory).isEmptyDirectory();
     }
