@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.function.Function;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
-import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.ServiceKeys;
@@ -216,14 +215,12 @@ public final class AccessPolicy {
         return !(session.owner() instanceof Visitor) || audience.visitors().isPresent();
     }
 
-    /// Returns whether the user may still open an assigned cloud machine. A pool without an app has no audience,
-    /// because
-    /// another program assigns its machines.
-    public static boolean mayUseMachine(UserId user, String pool, List<MachineApp> apps, UserStatus.Lookup users) {
-        List<MachineApp> ofPool =
-                apps.stream().filter(it -> it.pool().equals(pool)).toList();
+    /// Returns whether the user may still open an assigned cloud machine.
+    /// @param audiences those of the pool's apps. A pool that never had an app has none, because another program
+    ///     assigns its machines
+    public static boolean mayUseMachine(UserId user, List<Audience> audiences, UserStatus.Lookup users) {
         UserStatus status = users.of(user, Optional.empty());
-        return ofPool.isEmpty() || ofPool.stream().anyMatch(it -> includes(it.audience(), user, status));
+        return audiences.isEmpty() || audiences.stream().anyMatch(it -> includes(it, user, status));
     }
 
     private static boolean guestHasAccess(Participant guest, AppPermissions app, UserStatus.Lookup users) {

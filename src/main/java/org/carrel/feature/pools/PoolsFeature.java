@@ -14,6 +14,7 @@ import org.carrel.base.simulation.SimulationProvider;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.config.LiveAppCatalog;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.access.AccessPolicy;
@@ -117,15 +118,14 @@ public final class PoolsFeature implements Feature, SimulationProvider {
         node.extensions.provide(AlertSource.class, () -> alerts);
     }
 
-    private static void serveUsers(NodeContext node, RunningNode running) {
+    private static void serveUsers(NodeContext node, RunningNode running) throws IOException {
         ClusterServices cluster = running.cluster();
         ClusterPools pools = new ClusterPools(cluster.views, cluster.nodes);
         PoolMachineAdmission gate = node.closer.add(PoolMachineAdmission.open(
                 cluster.admission,
                 pools,
                 node.apps.kinds.rules(RStudioDriver.ID).withoutSignOn()));
-        gate.restrictTo((user, pool) ->
-                AccessPolicy.mayUseMachine(user, pool, node.apps.configured.machines(), node.users.statuses));
+        restrictToAudiences(gate, node);
         node.extensions.provide(Admission.class, gate);
         node.extensions.provide(Machines.class, gate);
         WebServices web = running.web();
@@ -135,6 +135,17 @@ public final class PoolsFeature implements Feature, SimulationProvider {
         web.addRoutes(new MachineResources(pools, node.apps.catalog(), node.audit, web.eventStreams).routes());
         web.addRoutes(new PoolResources(pools, node.audit).routes());
         web.addCompatibilityApi(ArenaPoolApi.PATH::equals, _ -> new ArenaPoolApi(pools, node.audit));
+    }
+
+    private static void restrictToAudiences(PoolMachineAdmission gate, NodeContext node) throws IOException {
+        LiveAppCatalog apps = node.apps.configured;
+        PoolAudiences audiences =
+                new PoolAudiences(StateDirectory.AUTH.in(node.settings).resolve("pool-audiences"));
+        Runnable remember = () -> audiences.remember(apps.settings().catalog().machines());
+        apps.onReload(remember);
+        remember.run();
+        gate.restrictTo((user, pool) ->
+                AccessPolicy.mayUseMachine(user, audiences.of(pool, apps.machines()), node.users.statuses));
     }
 
     public static List<Routes.Row> pages(PageResponses responses) {
