@@ -161,7 +161,7 @@ public final class UserServices {
 
     /// Starts checking that a gateway still knows the users of this node's sessions.
     void monitorSessions(NodeContext node, ClusterServices cluster, Views sessions) {
-        node.extensions.provide(GatewayUsers.class, GatewayUsers.local(directory, file));
+        node.extensions.provide(GatewayUsers.class, GatewayUsers.local(directory));
         Gateways gateways = new Gateways(node.settings.node().name(), cluster::isGateway, cluster.views);
         OnDemandLoop loop = node.closer.add(new OnDemandLoop(
                 "session-users",

@@ -78,14 +78,10 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         return missing.find(user);
     }
 
-    /// Returns whether the file has just lost more than one whole line at its end, or ends in the middle of a line.
-    public boolean looksCutShort() {
-        return missing.looksCutShort();
-    }
-
     @Override
     public boolean reserves(Owner user) {
-        return find(user).isPresent() || looksCutShort() && findMissing(user).isPresent();
+        return find(user).isPresent()
+                || missing.looksCutShort() && findMissing(user).isPresent();
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
-import org.carrel.auth.file.UsersFile;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.rpc.NodeProtocol;
@@ -36,20 +35,17 @@ public interface GatewayUsers {
     }
 
     /// @param groups the groups of each user who can sign in, by name
-    /// @param looksCutShort see `UsersFile.looksCutShort`
     @RequiredFields
-    record KnownUsers(Map<String, Set<String>> groups, boolean looksCutShort) {}
+    record KnownUsers(Map<String, Set<String>> groups) {}
 
     KnownUsers find(List<String> names) throws IOException, InterruptedException;
 
-    static GatewayUsers local(UserDirectory directory, UsersFile file) {
-        return names -> new KnownUsers(
-                names.stream()
-                        .distinct()
-                        .filter(UserId::isWellFormed)
-                        .flatMap(name -> directory.find(new UserId(name)).stream())
-                        .collect(Collectors.toMap(it -> it.user().value(), Account::groups)),
-                file.looksCutShort());
+    static GatewayUsers local(UserDirectory directory) {
+        return names -> new KnownUsers(names.stream()
+                .distinct()
+                .filter(UserId::isWellFormed)
+                .flatMap(name -> directory.find(new UserId(name)).stream())
+                .collect(Collectors.toMap(it -> it.user().value(), Account::groups)));
     }
 
     static void addTo(NodeProtocol protocol) {

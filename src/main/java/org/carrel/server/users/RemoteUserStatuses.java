@@ -1,8 +1,6 @@
 package org.carrel.server.users;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,22 +15,32 @@ import org.carrel.domain.user.UserId;
 /// Derives the status of users from the gateways' responses, because users files are not replicated. A user whom no
 /// gateway knows is refused at once, and counts as disabled when the files can no longer be incomplete.
 public final class RemoteUserStatuses {
-    /// The shorter wait applies if several gateways lack the user and none of their files looks cut short.
-    static final Duration CONFIRMED_TIMEOUT = Duration.ofSeconds(12);
-
     private final Map<UserId, Finding> findings = new ConcurrentHashMap<>();
+    private final Map<UserId, Correction> corrections = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
 
     /// @param knownAt the gateways at which the user can sign in
     /// @param since when the user was first found to be missing
     private record Finding(UserStatus status, Set<NodeName> knownAt, Instant since) {}
 
-    /// Combines the gateways' responses with what this node knows itself. Never blocks.
+    /// An outdated line in this node's users file. It is remembered between sessions, because each new session would
+    /// otherwise get the folders of the old groups, and be stopped as soon as the gateways respond.
+    private record Correction(UserStatus local, UserStatus confirmed) {}
+
+    /// Returns what the gateways have responded, or else what this node knows itself. Never blocks.
     public UserStatus of(UserId user, UserStatus local) {
         Finding found = findings.get(user);
-        return found == null || local instanceof UserStatus.Active && found.status() instanceof UserStatus.Active
-                ? local
-                : found.status();
+        if (found == null) {
+            Correction last = corrections.get(user);
+            return last != null && last.local().equals(local) ? last.confirmed() : local;
+        }
+        if (local instanceof UserStatus.Active(var listed) && found.status() instanceof UserStatus.Active(var groups)) {
+            Set<String> confirmed = new HashSet<>(listed);
+            if (confirmed.retainAll(groups))
+                corrections.put(user, new Correction(local, new UserStatus.Active(confirmed)));
+            else corrections.remove(user);
+        }
+        return found.status();
     }
 
     public long version() {
@@ -52,7 +60,7 @@ public final class RemoteUserStatuses {
         });
         Finding next;
         if (!knownAt.isEmpty()) next = new Finding(new UserStatus.Active(groups), knownAt, now);
-        else if (before != null && before.knownAt().isEmpty()) next = stillMissing(before, responses.values(), now);
+        else if (before != null && before.knownAt().isEmpty()) next = stillMissing(before, now);
         // The outage of the only gateways that know a user is no deletion.
         else if (before != null && Collections.disjoint(before.knownAt(), responses.keySet()))
             next = new Finding(new UserStatus.Missing(), before.knownAt(), now);
@@ -61,10 +69,9 @@ public final class RemoteUserStatuses {
         if (before == null || !before.status().equals(next.status())) version.incrementAndGet();
     }
 
-    private static Finding stillMissing(Finding before, Collection<GatewayUsers.KnownUsers> responses, Instant now) {
-        boolean isConfirmed =
-                responses.size() > 1 && responses.stream().noneMatch(GatewayUsers.KnownUsers::looksCutShort);
-        Instant deadline = before.since().plus(isConfirmed ? CONFIRMED_TIMEOUT : Rewrites.TIMEOUT);
+    /// Several gateways confirm nothing, because they may share one file or one generator.
+    private static Finding stillMissing(Finding before, Instant now) {
+        Instant deadline = before.since().plus(Rewrites.TIMEOUT);
         return now.isBefore(deadline) ? before : new Finding(new UserStatus.Disabled(), Set.of(), before.since());
     }
 

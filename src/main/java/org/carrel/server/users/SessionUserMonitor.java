@@ -75,7 +75,7 @@ public record SessionUserMonitor(
             // Carrel 0.10.0 lacks the call, but it shows other gateways the names in its users file.
             Set<String> listed = node.fileUsers("").users().keySet();
             if (listed.size() == FileUsers.MAX_USERS || names.stream().anyMatch(listed::contains)) throw failed;
-            return new GatewayUsers.KnownUsers(Map.of(), true);
+            return new GatewayUsers.KnownUsers(Map.of());
         }
     }
 }

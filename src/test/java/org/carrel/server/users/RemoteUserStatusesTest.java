@@ -15,9 +15,8 @@ class RemoteUserStatusesTest {
     private static final UserId ADA = new UserId("ada");
     private static final NodeName N1 = new NodeName("n1");
     private static final NodeName N2 = new NodeName("n2");
-    private static final KnownUsers LISTED = new KnownUsers(Map.of("ada", Set.of("lab")), false);
-    private static final KnownUsers DELETED = new KnownUsers(Map.of(), false);
-    private static final KnownUsers CUT = new KnownUsers(Map.of(), true);
+    private static final KnownUsers LISTED = new KnownUsers(Map.of("ada", Set.of("lab")));
+    private static final KnownUsers DELETED = new KnownUsers(Map.of());
 
     private final RemoteUserStatuses statuses = new RemoteUserStatuses();
 
@@ -37,10 +36,20 @@ class RemoteUserStatusesTest {
     }
 
     @Test
-    void several_gateways_confirm_a_deletion_unless_a_file_looks_cut_short() {
-        at(0, Map.of(N1, DELETED, N2, CUT));
-        assertThat(at(20, Map.of(N1, DELETED, N2, CUT))).isEqualTo(new UserStatus.Missing());
-        assertThat(at(21, Map.of(N1, DELETED, N2, DELETED))).isEqualTo(new UserStatus.Disabled());
+    void a_file_that_several_gateways_share_can_lack_a_line_for_30_seconds() {
+        at(0, Map.of(N1, DELETED, N2, DELETED));
+        assertThat(at(32, Map.of(N1, DELETED, N2, DELETED))).isEqualTo(new UserStatus.Missing());
+    }
+
+    @Test
+    void an_agents_outdated_file_keeps_no_group() {
+        UserStatus outdated = new UserStatus.Active(Set.of("lab", "hr"));
+        UserStatus current = at(0, Map.of(N1, LISTED));
+        assertThat(statuses.of(ADA, outdated)).isEqualTo(current);
+        statuses.keepOnly(Set.of());
+        assertThat(statuses.of(ADA, outdated)).as("for the next session").isEqualTo(current);
+        UserStatus edited = new UserStatus.Active(Set.of("stats"));
+        assertThat(statuses.of(ADA, edited)).isEqualTo(edited);
     }
 
     @Test
