@@ -125,7 +125,8 @@ final class PublishingStartup implements Feature.Startup {
                 rules.sizeBytes(),
                 2 * settings.http().limits().diskReserveBytes());
         publicApps = new PublicApps(store, node.store.map(PublicApps.TYPE), rules.visitors());
-        node.apps.configured.onReload(() -> publicApps.setSuspended(!new RevisedRules(node).stillAllowsVisitors()));
+        node.apps.configured.onReload(
+                () -> publicApps.setSuspended(!RevisedRules.of(node).stillAllowsVisitors()));
         pins = new Pins(store, node.store.map(Pins.TYPE));
         details = new AppDetailsStore(node.store.map(AppDetailsStore.TYPE), store, archives);
         uploads = node.closer.add(new UploadedFiles(store, details, archives, others));
@@ -258,7 +259,7 @@ final class PublishingStartup implements Feature.Startup {
                 deployments,
                 cluster.sessions,
                 new PublishedApps.Policy(
-                        rules, new RevisedRules(node)::mayStillPublish, cluster::isGateway, isPathMode()),
+                        rules, who -> RevisedRules.of(node).mayStillPublish(who), cluster::isGateway, isPathMode()),
                 node.audit,
                 time);
     }

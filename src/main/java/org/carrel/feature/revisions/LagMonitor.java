@@ -3,18 +3,10 @@ package org.carrel.feature.revisions;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
-import java.util.List;
+import java.time.InstantSource;
 import java.util.Optional;
-import java.util.Set;
 import org.carrel.base.OnDemandLoop;
-import org.carrel.base.json.Json;
 import org.carrel.config.OutdatedSettings;
-import org.carrel.config.Revision;
-import org.carrel.config.SharedSettings;
-import org.carrel.domain.app.AppId;
-import org.carrel.feature.revisions.ContentCalls.Part;
-import org.carrel.server.NodeContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,81 +18,61 @@ final class LagMonitor implements OnDemandLoop.Task {
     /// An ordinary switch must not disconnect anybody.
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(8);
 
-    private final NodeContext node;
-    private final RevisionRecords records;
-    private final ContentFetcher fetcher;
+    private final Lag lag;
+    private final InstantSource time;
     private final Instant startedAt;
     private Optional<Instant> laggingSince = Optional.empty();
     private String comparedId = "";
     private OutdatedSettings outdated = OutdatedSettings.ALL;
 
-    LagMonitor(NodeContext node, RevisionRecords records, ContentFetcher fetcher) {
-        this.node = node;
-        this.records = records;
-        this.fetcher = fetcher;
-        this.startedAt = node.time.instant();
+    /// How far a node is behind the cluster.
+    interface Lag {
+        /// Returns the current revision, unless the node uses it.
+        Optional<SignedManifest> missedRevision();
+
+        /// Returns whether the node has tried that revision and reported a problem.
+        boolean hasFailed();
+
+        OutdatedSettings compare(RevisionManifest target) throws IOException, InterruptedException;
+
+        void mark(OutdatedSettings outdated) throws IOException, InterruptedException;
+    }
+
+    LagMonitor(Lag lag, InstantSource time) {
+        this.lag = lag;
+        this.time = time;
+        this.startedAt = time.instant();
     }
 
     @Override
     public boolean run() throws IOException, InterruptedException {
-        Optional<SignedManifest> missed = records.history().current().filter(it -> !isInUse(it));
+        Optional<SignedManifest> missed = lag.missedRevision();
         if (missed.isEmpty()) {
             laggingSince = Optional.empty();
             comparedId = "";
-            node.apps.configured.setOutdated(OutdatedSettings.NONE);
+            lag.mark(OutdatedSettings.NONE);
             return false;
         }
         SignedManifest target = missed.get();
-        Instant now = node.time.instant();
+        Instant now = time.instant();
         if (laggingSince.isEmpty()) laggingSince = Optional.of(now);
-        boolean isLate = records.ownStatus().problem() != null
+        boolean isLate = lag.hasFailed()
                 || target.manifest().appliedAt().isBefore(startedAt)
                 || now.isAfter(laggingSince.get().plus(GRACE_PERIOD));
         if (!isLate) return true;
         if (!target.id().equals(comparedId)) outdated = compare(target);
-        if (!isInUse(target)) node.apps.configured.setOutdated(outdated);
+        if (lag.missedRevision().isPresent()) lag.mark(outdated);
         return true;
     }
 
-    private boolean isInUse(SignedManifest revision) {
-        return node.revisions
-                .active()
-                .map(Revision::id)
-                .equals(revision.manifest().content().map(_ -> revision.id()));
-    }
-
     private OutdatedSettings compare(SignedManifest target) throws InterruptedException {
-        Optional<Content> content = target.manifest().content();
-        if (content.isEmpty()) return OutdatedSettings.ALL;
         try {
-            Set<String> keys = new HashSet<>(
-                    changedSettings(content.get(), target.manifest().author()));
-            changedDirectories(content.get(), target.manifest().author()).forEach(app -> keys.add("apps." + app));
+            OutdatedSettings changed = lag.compare(target.manifest());
             comparedId = target.id();
-            return new OutdatedSettings(keys);
+            return changed;
         } catch (IOException | IllegalArgumentException failed) {
             log.debug("could not compare the revision with this node's settings revision={}", target.number(), failed);
             return OutdatedSettings.ALL;
         }
-    }
-
-    private List<String> changedSettings(Content content, String author) throws IOException, InterruptedException {
-        byte[] settings = fetcher.cluster().isGateway()
-                ? fetcher.read(Part.GATEWAYS, content.gateways(), author)
-                : fetcher.read(Part.SHARED, content.agents(), author);
-        return SharedSettings.fromBytes(settings).changedKeys(node.revisions.sharedSettings());
-    }
-
-    /// An app's directory contains its audience. The node's own directories have no digests, so they count as changed.
-    private Set<AppId> changedDirectories(Content content, String author) throws IOException, InterruptedException {
-        Set<AppId> changed = new HashSet<>(node.apps.configured.ids());
-        node.apps.configured.settings().catalog().apps().forEach(app -> changed.remove(app.id()));
-        Optional<Revision> active = node.revisions.active();
-        if (active.isEmpty()) return changed;
-        AppIndex next = Json.readResponse(fetcher.read(Part.SHARED, content.apps(), author), AppIndex.class);
-        fetcher.store().index(AppIndex.digestOf(active.get())).apps().forEach((name, digest) -> {
-            if (digest.equals(next.apps().get(name))) AppId.nearest(name).ifPresent(changed::remove);
-        });
-        return changed;
     }
 }

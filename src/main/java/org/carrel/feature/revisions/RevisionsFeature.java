@@ -50,7 +50,9 @@ public final class RevisionsFeature implements Feature {
                     new RevisionFollower(node, records, fetcher, running.sessions().agent)));
             records.subscribe(loop::request);
             OnDemandLoop lag = node.closer.add(new OnDemandLoop(
-                    "revision-lag", RevisionFollower.RETRY_INTERVAL, new LagMonitor(node, records, fetcher)));
+                    "revision-lag",
+                    RevisionFollower.RETRY_INTERVAL,
+                    new LagMonitor(new NodeLag(node, records, fetcher), node.time)));
             records.subscribe(lag::request);
             node.extensions.provide(AlertSource.class, new RevisionAlerts(records, running.cluster().views::current));
             running.web()
