@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Service;
+import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
@@ -181,6 +182,12 @@ public final class AccessPolicy {
     /// is not enough.
     public static boolean mayUseFront(Principal who, Audience audience, UserStatus.Lookup users) {
         return opensSessions(who) && current(who, users).filter(audience::names).isPresent();
+    }
+
+    /// Returns whether a client on another machine may connect to a TCP front without a credential. If the audience
+    /// is undecided, the list of networks may be outdated too.
+    public static boolean mayUseFrontFrom(byte[] address, List<AddressRange> networks, Audience audience) {
+        return !audience.isUndecided() && networks.stream().anyMatch(network -> network.contains(address));
     }
 
     /// Returns whether the user may exchange traffic with a session. The check is repeated for open connections.

@@ -52,7 +52,12 @@ public final class CompatibilityFeature implements Feature {
                     settings.piCluster().originalFormat()
                             ? PiClusterResponseFormat.ORIGINAL
                             : PiClusterResponseFormat.CARREL,
-                    settings.piCluster().from());
+                    () -> node.revisions
+                            .appliedSinceStart()
+                            .orElse(node.settings)
+                            .of(CompatibilitySettings.SECTION)
+                            .piCluster()
+                            .trustedNetworks(node.apps.configured.outdated()));
             running.web().addCompatibilityApi(PiClusterApi::handles, _ -> piCluster);
             if (settings.shinyProxy())
                 running.web().addCompatibilityApi(ShinyProxyApi::handles, api -> new ShinyProxyApi(api, views));

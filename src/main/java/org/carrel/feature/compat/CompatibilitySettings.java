@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsTree;
+import org.carrel.config.OutdatedSettings;
 import org.carrel.config.SettingScope;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsCheck;
@@ -81,6 +82,11 @@ public record CompatibilitySettings(
     public record PiCluster(boolean originalFormat, List<AddressRange> from) {
         public PiCluster {
             from = List.copyOf(from);
+        }
+
+        /// All clients need a token while this node lags behind a revision that changes the networks.
+        public List<AddressRange> trustedNetworks(OutdatedSettings outdated) {
+            return outdated.covers("faces.picluster.from") ? List.of() : from;
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
@@ -40,7 +41,7 @@ public final class PiClusterApi implements RoutedHandler {
     private final MetadataStore metadata;
     private final Audit audit;
     private final PiClusterResponseFormat format;
-    private final Routes routes;
+    private final Supplier<List<AddressRange>> networks;
 
     /// @param metadata this node's metadata store
     /// @param networks the networks whose clients need no token
@@ -49,12 +50,12 @@ public final class PiClusterApi implements RoutedHandler {
             MetadataStore metadata,
             Audit audit,
             PiClusterResponseFormat format,
-            List<AddressRange> networks) {
+            Supplier<List<AddressRange>> networks) {
         this.format = format;
         this.nodes = nodes;
         this.metadata = metadata;
         this.audit = audit;
-        this.routes = new Routes(rows(), (_, denial) -> refuse(denial), networks);
+        this.networks = networks;
     }
 
     private List<Row> rows() {
@@ -73,7 +74,7 @@ public final class PiClusterApi implements RoutedHandler {
 
     @Override
     public Routes routes() {
-        return routes;
+        return new Routes(rows(), (_, denial) -> refuse(denial), networks.get());
     }
 
     @Override

@@ -167,9 +167,8 @@ final class Front implements AutoCloseable {
         channel.close();
     }
 
-    private boolean isAllowed(InetAddress from) {
-        return from.isLoopbackAddress()
-                || rules.allow().stream().anyMatch(network -> network.contains(from.getAddress()));
+    boolean isAllowed(InetAddress from) {
+        return from.isLoopbackAddress() || AccessPolicy.mayUseFrontFrom(from.getAddress(), rules.allow(), audience);
     }
 
     // ---- Connection events

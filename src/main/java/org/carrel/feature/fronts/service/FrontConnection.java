@@ -355,8 +355,9 @@ final class FrontConnection extends ChannelInboundHandlerAdapter {
     /// Returns whether the token was revoked, or the user was removed or lost access. The check runs at most once a
     /// second.
     private boolean isAccessRevoked(long now) {
-        if (caller.by().isEmpty() || now - lastAccessCheckNanos < ACCESS_CHECK_INTERVAL_NANOS) return false;
+        if (now - lastAccessCheckNanos < ACCESS_CHECK_INTERVAL_NANOS) return false;
         lastAccessCheckNanos = now;
+        if (caller.by().isEmpty()) return !front.isAllowed(caller.address().getAddress());
         return !(caller.credentialStatus().isValid() && front.admits(caller.by().get()));
     }
 

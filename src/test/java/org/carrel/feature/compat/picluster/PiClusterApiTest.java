@@ -16,6 +16,7 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.json.Json;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
+import org.carrel.config.OutdatedSettings;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeId;
@@ -26,6 +27,7 @@ import org.carrel.domain.node.Metadata;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.compat.CompatibilitySettings;
 import org.carrel.support.AccessMatrix;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
@@ -50,7 +52,7 @@ class PiClusterApiTest {
                 },
                 audited::add,
                 format,
-                networks);
+                () -> networks);
     }
 
     @BeforeEach
@@ -216,5 +218,21 @@ class PiClusterApiTest {
         api = createApi(PiClusterResponseFormat.CARREL, NETWORKS);
         assertThat(AccessMatrix.check(api, api.routes(), it -> it.matches("(?s)40[13] .*")))
                 .isEmpty();
+    }
+
+    @Test
+    void an_outdated_list_of_networks_admits_nobody() throws Exception {
+        List<String> outdated = new ArrayList<>(List.of("portal.name"));
+        CompatibilitySettings.PiCluster settings = new CompatibilitySettings.PiCluster(false, NETWORKS);
+        api = new PiClusterApi(
+                new PiClusterNodes(agent, () -> "192.168.86.121"),
+                _ -> metadata,
+                audited::add,
+                PiClusterResponseFormat.CARREL,
+                () -> settings.trustedNetworks(new OutdatedSettings(Set.copyOf(outdated))));
+        TestRequest add = TestRequest.of("PUT", "/meta-data/add-service/x").from(AccessMatrix.LISTED);
+        assertThat(send(add).status()).isBetween(200, 204);
+        outdated.add("faces.picluster.from");
+        assertThat(send(add).status()).isEqualTo(401);
     }
 }
