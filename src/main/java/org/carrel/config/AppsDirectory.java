@@ -198,7 +198,7 @@ final class AppsDirectory {
             rewritten.skip(fragment);
             return Optional.empty();
         }
-        MissingEnd end = rewritten.complete(fragment, tree, "apps." + id + ".");
+        MissingEnd end = rewritten.complete(fragment, tree, "apps." + id + ".", appFindings.endsWithinLine());
         return end.paths().isEmpty() ? app : read(id, child, end.completed(), new SettingsReport.Collector());
     }
 

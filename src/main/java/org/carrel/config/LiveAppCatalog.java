@@ -139,11 +139,12 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
         this.problemCheck = problemCheck;
         this.time = time;
         this.rewritten = new RewrittenFiles(time);
-        if (readsOwnFile())
+        if (readsOwnFile()) {
+            SettingsReport.Collector findings = new SettingsReport.Collector();
+            SettingsTree.Fields content = configuration.readFile(findings);
             rewritten.complete(
-                    configuration.path(),
-                    configuration.startupFile().orElseGet(() -> configuration.readFile(new SettingsReport.Collector())),
-                    "");
+                    configuration.path(), configuration.startupFile().orElse(content), "", findings.endsWithinLine());
+        }
         this.state = withDirectory(settings, Map.of(), Optional.empty(), new SettingsReport.Collector());
         this.watcher = Thread.ofPlatform().daemon().name("catalogue").unstarted(this::watch);
     }
@@ -410,7 +411,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             rewritten.skip(configuration.path());
             return loaded;
         }
-        MissingEnd end = rewritten.complete(configuration.path(), content, "");
+        MissingEnd end = rewritten.complete(configuration.path(), content, "", findings.endsWithinLine());
         // Users' sessions outlive their app, but Carrel stops the replicas of a service and warm sessions.
         Stream<AppId> removable = state.apps().stream()
                 .filter(app -> app.service().isEmpty() && app.launching().warm().isEmpty())

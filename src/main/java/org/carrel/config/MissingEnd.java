@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -28,6 +29,7 @@ record MissingEnd(Fields completed, Set<String> paths) {
 
     /// @param prefix the path of the file's top level with a final dot, or an empty string
     static MissingEnd between(Fields before, Fields now, String prefix) {
+        if (isInBrackets(now)) return none(now);
         Set<String> paths = new TreeSet<>();
         Fields completed = complete(before, now, prefix, paths);
         return paths.stream().allMatch(HARMLESS.asMatchPredicate())
@@ -46,6 +48,54 @@ record MissingEnd(Fields completed, Set<String> paths) {
 
     boolean contains(AppId app) {
         return paths.contains("apps." + app) || paths.contains("apps");
+    }
+
+    /// Leaves out what a file that ends within a line may not have finished adding: an app without its audience, or
+    /// the last item of a list, such as `ada` for `adam`.
+    MissingEnd withoutUnfinishedAddition(Fields before, Fields now, String prefix) {
+        if (isInBrackets(now)) return this;
+        List<String> path = lastPath(now);
+        if (path.size() > 2
+                && path.getFirst().equals("apps")
+                && find(before, path.subList(0, 2)).isEmpty()) {
+            Fields app = now.section("apps").section(path.get(1));
+            boolean endsInName = AUDIENCE_KEYS.contains(lastKey(app))
+                    && (isBlock(app, lastKey(app)) || app.values().get(lastKey(app)) instanceof Text);
+            return hasAudience(app) && !endsInName
+                    ? this
+                    : with(withoutApp(completed, path.get(1)), "apps." + path.get(1));
+        }
+        if (find(before, path).orElse(before) instanceof Items old
+                && find(now, path).orElse(now) instanceof Items list
+                && list.items().size() > old.items().size()
+                && find(now, path.subList(0, path.size() - 1)).orElse(now) instanceof Fields parent
+                && isBlock(parent, path.getLast())) {
+            Items finished =
+                    new Items(list.where(), list.items().subList(0, list.items().size() - 1));
+            return with(completed.with(path, finished), prefix + String.join(".", path) + "[]");
+        }
+        return this;
+    }
+
+    private MissingEnd with(Fields changed, String path) {
+        Set<String> all = new TreeSet<>(paths);
+        all.add(path);
+        return new MissingEnd(changed, all);
+    }
+
+    /// Returns the keys that lead to the file's last value. A section in brackets counts as one value.
+    private static List<String> lastPath(Fields section) {
+        String key = lastKey(section);
+        List<String> path = new ArrayList<>(List.of(key));
+        if (section.values().get(key) instanceof Fields inner && isBlock(section, key)) path.addAll(lastPath(inner));
+        return path;
+    }
+
+    private static Optional<SettingsTree> find(Fields section, List<String> path) {
+        if (path.isEmpty()) return Optional.of(section);
+        return path.size() == 1
+                ? section.get(path.getFirst())
+                : find(section.section(path.getFirst()), path.subList(1, path.size()));
     }
 
     private static Fields complete(Fields before, Fields now, String prefix, Set<String> paths) {
@@ -107,6 +157,11 @@ record MissingEnd(Fields completed, Set<String> paths) {
         return old.value().startsWith(now.value()) && !old.value().equals(now.value());
     }
 
+    /// A file that starts before its first key is in brackets as a whole, as JSON is.
+    private static boolean isInBrackets(Fields file) {
+        return !file.values().isEmpty() && !file.keyPositions().containsValue(file.where());
+    }
+
     /// A value that starts on its key's line is in brackets. It would be invalid without its end.
     private static boolean isBlock(Fields parent, String key) {
         Stream<SourcePosition> children = switch (parent.get(key).orElseThrow()) {
@@ -133,13 +188,14 @@ record MissingEnd(Fields completed, Set<String> paths) {
                         .values()
                         .keySet()
                         .equals(apps.section(app).values().keySet());
-        if (isRenamed && lastKey(before).equals("apps")) return completed;
-        Map<String, SettingsTree> others =
-                new LinkedHashMap<>(completed.section("apps").values());
+        return isRenamed && lastKey(before).equals("apps") ? completed : withoutApp(completed, app);
+    }
+
+    private static Fields withoutApp(Fields file, String app) {
+        Fields apps = file.section("apps");
+        Map<String, SettingsTree> others = new LinkedHashMap<>(apps.values());
         others.remove(app);
-        return completed.with(
-                "apps",
-                new Fields(apps.where(), others, completed.section("apps").keyPositions()));
+        return file.with("apps", new Fields(apps.where(), others, apps.keyPositions()));
     }
 
     private static boolean hasAudience(Fields app) {

@@ -22,7 +22,8 @@ final class RewrittenFiles {
     private final Map<Path, Version> versions = new HashMap<>();
     private final Set<Path> visited = new HashSet<>();
 
-    private record Version(MissingEnd end, Instant until) {
+    /// @param expectsLineBreak whether the last complete version ended with a line break
+    private record Version(MissingEnd end, Instant until, boolean expectsLineBreak) {
         boolean isWaiting() {
             return !end.paths().isEmpty();
         }
@@ -34,20 +35,23 @@ final class RewrittenFiles {
 
     /// @param content the file's settings, which must be valid
     /// @param prefix see [MissingEnd#between]
-    MissingEnd complete(Path file, Fields content, String prefix) {
+    MissingEnd complete(Path file, Fields content, String prefix, boolean endsWithinLine) {
         Instant now = time.instant();
-        Version before = versions.getOrDefault(file, new Version(MissingEnd.none(content), now));
+        Version before = versions.getOrDefault(file, new Version(MissingEnd.none(content), now, !endsWithinLine));
         MissingEnd end = MissingEnd.between(before.end().completed(), content, prefix);
-        Version next = new Version(end, before.until());
+        if (endsWithinLine && before.expectsLineBreak())
+            end = end.withoutUnfinishedAddition(before.end().completed(), content, prefix);
+        boolean expectsLineBreak = end.paths().isEmpty() ? !endsWithinLine : before.expectsLineBreak();
+        Version next = new Version(end, before.until(), expectsLineBreak);
         if (!end.paths().equals(before.end().paths())) {
-            next = new Version(end, now.plus(Rewrites.TIMEOUT));
+            next = new Version(end, now.plus(Rewrites.TIMEOUT), expectsLineBreak);
             if (next.isWaiting())
                 log.info(
-                        "the end of a settings file is missing, and stays in effect for now file={} keys={} seconds={}",
+                        "a settings file may be incomplete, so its previous end stays in effect for now file={} keys={} seconds={}",
                         file,
                         SettingsDigests.list(List.copyOf(end.paths())),
                         Rewrites.TIMEOUT.toSeconds());
-        } else if (!now.isBefore(before.until())) next = new Version(MissingEnd.none(content), now);
+        } else if (!now.isBefore(before.until())) next = new Version(MissingEnd.none(content), now, !endsWithinLine);
         versions.put(file, next);
         visited.add(file);
         return next.end();
@@ -56,7 +60,7 @@ final class RewrittenFiles {
     /// Keeps the last valid version of a file that now has errors. Its wait starts again when the file is valid.
     void skip(Path file) {
         versions.computeIfPresent(
-                file, (_, it) -> new Version(MissingEnd.none(it.end().completed()), it.until()));
+                file, (_, it) -> new Version(MissingEnd.none(it.end().completed()), it.until(), it.expectsLineBreak()));
         visited.add(file);
     }
 

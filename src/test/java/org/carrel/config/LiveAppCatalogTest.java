@@ -452,4 +452,42 @@ class LiveAppCatalogTest {
         catalog.setOutdated(OutdatedSettings.NONE);
         assertThat(audience(catalog, "payroll").orElseThrow().groups()).containsExactly("hr-office");
     }
+
+    @Test
+    void an_addition_that_ends_within_a_line_grants_nothing() throws Exception {
+        String apps = COMPLETE.substring(0, COMPLETE.indexOf("\ngroups") + 1);
+        fixture().file(apps);
+        LiveAppCatalog catalog = open();
+        Settings.Catalog before = catalog.settings().catalog();
+        String app = "  grades:\n    kind: web";
+        for (String cut : List.of("      - staff", app, app + "\n  ", app + "\n    groups:\n      - hr")) {
+            rewrite(catalog, apps + cut);
+            now = now.plusSeconds(30);
+            catalog.reload();
+            assertThat(catalog.settings().catalog()).as(cut).isEqualTo(before);
+            rewrite(catalog, apps);
+        }
+    }
+
+    @Test
+    void an_editor_that_writes_no_final_line_break_waits_at_most_once() throws Exception {
+        String apps = "apps:\n  a:\n    kind: web\n";
+        fixture().file(apps);
+        LiveAppCatalog catalog = open();
+        rewrite(catalog, apps + "  b:\n    kind: web");
+        now = now.plus(Rewrites.TIMEOUT);
+        Await.until("the app appears", () -> ids(catalog).contains("b"));
+        rewrite(catalog, apps + "  b:\n    kind: web\n  c:\n    kind: web");
+        assertThat(ids(catalog)).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void only_a_file_in_brackets_loses_its_end_at_once() throws Exception {
+        fixture().file(COMPLETE);
+        LiveAppCatalog catalog = open();
+        rewrite(catalog, "\uFEFF# Apps\r\n---\r\napps: {payroll: {kind: web}}\r\n");
+        assertThat(catalog.settings().catalog().groups().rules()).containsKey("adas");
+        rewrite(catalog, "{\n  apps: {payroll: {kind: web}}\n}");
+        assertThat(catalog.settings().catalog().groups().rules()).isEmpty();
+    }
 }

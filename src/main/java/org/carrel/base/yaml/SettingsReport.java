@@ -114,6 +114,7 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
         private final Map<String, List<String>> excerpts = new java.util.HashMap<>();
         private final Set<Path> files = new HashSet<>();
         private final Set<String> fileKeys = new HashSet<>();
+        private boolean endsWithinLine;
 
         public void error(SourcePosition position, String message) {
             add(new Finding(Severity.ERROR, position, message));
@@ -139,6 +140,15 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
 
         public Set<Path> files() {
             return Set.copyOf(files);
+        }
+
+        /// Returns whether a parsed text had no final line break.
+        public boolean endsWithinLine() {
+            return endsWithinLine;
+        }
+
+        void noteMissingLineBreak() {
+            endsWithinLine = true;
         }
 
         void excerpt(String source, List<String> lines) {

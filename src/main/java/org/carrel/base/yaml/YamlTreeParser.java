@@ -97,6 +97,7 @@ public final class YamlTreeParser {
 
     public static Optional<Fields> text(String text, String sourceName, SettingsReport.Collector findings) {
         findings.excerpt(sourceName, text.lines().toList());
+        if (!text.isEmpty() && !text.endsWith("\n")) findings.noteMissingLineBreak();
         return document(text, sourceName, findings).flatMap(settingsTree -> section(settingsTree, findings));
     }
 
