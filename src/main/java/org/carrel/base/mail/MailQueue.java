@@ -36,7 +36,7 @@ public final class MailQueue implements Mailer, AlertSource, AutoCloseable {
     static final int MAX_QUEUED = 10_000;
     /// How long `send` waits for its turn and retries.
     static final Duration SEND_TIMEOUT = Duration.ofSeconds(10);
-    static final Duration MAX_AGE = Duration.ofDays(1);
+    public static final Duration MAX_AGE = Duration.ofDays(1);
     private static final Duration ALERT_DURATION = Duration.ofDays(1);
     private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(15);

@@ -33,6 +33,7 @@ public final class BackupScope {
                     "agent/lock",
                     "agent/folder-grants",
                     "agent/runs",
+                    "agent/outbox",
                     // These are half-written files.
                     "*/.*.new",
                     "publishing/**.new",

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.outputs;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -20,6 +21,7 @@ import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.outputs.ReportOutbox.Unsent;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunListener;
 import org.carrel.feature.publishing.service.PerAppRecords;
@@ -44,12 +46,14 @@ public final class ReportMail implements RunListener {
             MAX_RECORDS);
 
     private final Parts parts;
+    private final ReportOutbox outbox;
 
     /// @param at when an owner was last sent an email about a failure
     public record FailureNotice(Instant at) {}
 
     public record Parts(
             MailQueue queue,
+            Path outbox,
             URI portal,
             PublishedAppStore apps,
             Subscriptions subscriptions,
@@ -61,27 +65,45 @@ public final class ReportMail implements RunListener {
 
     public ReportMail(Parts parts) {
         this.parts = parts;
+        outbox = new ReportOutbox(parts.outbox());
     }
 
     @Override
     public void finished(PublishedApp app, Run run) {
-        MailQueue.Priority priority = run.succeeded() ? MailQueue.Priority.BULK : MailQueue.Priority.NORMAL;
-        for (UserId user : run.succeeded() ? parts.subscriptions().of(app.guid()) : app.owners())
-            parts.queue()
-                    .submit(
-                            priority,
-                            "app=%s version=%s user=%s".formatted(app.guid(), run.version(), user),
-                            mailer -> send(mailer, app.guid(), run, user));
+        for (UserId user : run.succeeded() ? parts.subscriptions().of(app.guid()) : app.owners()) {
+            Unsent email = new Unsent(app.guid(), run.version(), run.succeeded(), user);
+            outbox.add(email, parts.time().instant());
+            submit(email);
+        }
     }
 
-    private void send(Mailer mailer, String guid, Run run, UserId user) throws IOException {
+    /// Queues the emails that were still waiting when this node stopped.
+    public void resume() {
+        try {
+            outbox.retainSince(parts.time().instant().minus(MailQueue.MAX_AGE)).forEach(this::submit);
+        } catch (IOException failed) {
+            log.warn("could not read the unsent emails cause={}", failed.toString());
+        }
+    }
+
+    private void submit(Unsent email) {
+        MailQueue.Priority priority = email.succeeded() ? MailQueue.Priority.BULK : MailQueue.Priority.NORMAL;
+        String key = "app=%s version=%s user=%s".formatted(email.guid(), email.version(), email.user());
+        parts.queue().submit(priority, key, mailer -> {
+            send(mailer, email);
+            outbox.remove(email);
+        });
+    }
+
+    private void send(Mailer mailer, Unsent email) throws IOException {
+        UserId user = email.user();
         // The result of a version that was replaced in the meantime is of no interest.
         Optional<PublishedApp> app = parts.apps()
-                .find(guid)
-                .filter(it -> it.history().live().map(AppVersion::id).equals(Optional.of(run.version())));
+                .find(email.guid())
+                .filter(it -> it.history().live().map(AppVersion::id).equals(Optional.of(email.version())));
         Optional<MailAddress> address = parts.addresses().of(user);
         if (app.isEmpty() || address.isEmpty()) return;
-        if (run.succeeded()) sendOutput(mailer, app.get(), user, address.get());
+        if (email.succeeded()) sendOutput(mailer, app.get(), user, address.get());
         else sendFailure(mailer, app.get(), user, address.get());
     }
 

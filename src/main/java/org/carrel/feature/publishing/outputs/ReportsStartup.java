@@ -13,6 +13,7 @@ import org.carrel.feature.publishing.runs.RunListener;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.server.NodeContext;
 import org.carrel.server.WebServices;
+import org.carrel.server.host.StateDirectory;
 import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;
 import org.carrel.web.page.Tab;
@@ -23,6 +24,7 @@ public final class ReportsStartup {
 
     private final Reports reports;
     private final ReportResources resources;
+    private final Optional<ReportMail> mail;
 
     public ReportsStartup(NodeContext node, Reports reports) throws IOException {
         this.reports = reports;
@@ -33,8 +35,9 @@ public final class ReportsStartup {
                 node.store.map(ReportAddresses.TYPE), users, users::emailOf, node.users.auth.signer(), node.time);
         node.extensions.provide(ConfirmedAddresses.class, addresses::confirmed);
         var notices = apps.attach(node.store.map(ReportMail.TYPE));
-        Optional<ReportMail> mail = node.mail.map(queue -> new ReportMail(new ReportMail.Parts(
+        mail = node.mail.map(queue -> new ReportMail(new ReportMail.Parts(
                 queue,
+                StateDirectory.AGENT.in(node.settings).resolve("outbox"),
                 node.settings.portal(),
                 apps,
                 subscriptions,
@@ -71,5 +74,6 @@ public final class ReportsStartup {
         web.addTab(
                 Tab.main("reports", 35).onlyFor(who -> reports.of(who).findAny().isPresent()));
         web.addRoutes(resources.routes());
+        mail.ifPresent(ReportMail::resume);
     }
 }

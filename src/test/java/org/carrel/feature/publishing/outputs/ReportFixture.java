@@ -81,6 +81,7 @@ public final class ReportFixture {
                     store.map(ReportAddresses.TYPE), Accounts.BY_NAME, _ -> "root@lab.example", DISK.signer(), clock);
             var mail = new ReportMail(new ReportMail.Parts(
                     new MailQueue(sent::add, 60_000, clock),
+                    Path.of("target/outbox"),
                     URI.create("https://lab.example"),
                     apps,
                     subscriptions,

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.carrel.auth.Signer;
 import org.carrel.auth.identity.UserStatuses;
@@ -64,6 +65,7 @@ import org.carrel.feature.publishing.runs.RunHistory;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.session.StartResult;
+import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +94,7 @@ class RunOutputsTest {
     private Subscriptions subscriptions;
     private ReportAddresses addresses;
     private MailQueue queue;
+    private Supplier<ReportMail> openMail;
     private ReportMail mail;
 
     @BeforeEach
@@ -113,17 +116,20 @@ class RunOutputsTest {
                 lab.accounts,
                 user -> disabled.contains(user) ? new UserStatus.Disabled() : new UserStatus.Active(Set.of()),
                 () -> 0);
+        var notices = gateway.appStore.attach(gateway.store.map(ReportMail.TYPE));
         queue = new MailQueue(this::send, 60_000, lab.clock);
-        mail = new ReportMail(new ReportMail.Parts(
+        openMail = () -> new ReportMail(new ReportMail.Parts(
                 queue,
+                directory.resolve("outbox"),
                 URI.create("https://lab.example"),
                 gateway.appStore,
                 subscriptions,
                 addresses,
-                gateway.appStore.attach(gateway.store.map(ReportMail.TYPE)),
+                notices,
                 users,
                 false,
                 lab.clock));
+        mail = openMail.get();
         guid = gateway.publishing.create(BEN, "tides", "Tides").guid();
         deploy(upload("one"));
         permit(ADA, ZOE);
@@ -401,6 +407,22 @@ class RunOutputsTest {
         assertThat(first.text())
                 .contains("https://lab.example/content/" + guid + "/", "https://lab.example/reports/" + guid);
         assertThat(nextMail().to()).as("the email about the second run").isEqualTo(first.to());
+    }
+
+    @Test
+    void an_email_that_waits_during_a_restart_is_sent_afterward() throws Exception {
+        subscriptions.add(guid, ADA);
+        mailRefusals.add(new TemporaryMailException("421 try again later"));
+        mail.finished(app(), run("monday"));
+        Await.until("the email is deferred", mailRefusals::isEmpty);
+        queue.close();
+
+        queue = new MailQueue(this::send, 60_000, lab.clock);
+        openMail.get().resume();
+        assertThat(nextMail().to()).hasToString("ada@lab.example");
+        Await.until(
+                "no further restart repeats it",
+                () -> directory.resolve("outbox").toFile().list().length == 0);
     }
 
     @Test

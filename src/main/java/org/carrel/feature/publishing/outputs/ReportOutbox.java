@@ -1,0 +1,63 @@
+package org.carrel.feature.publishing.outputs;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.carrel.domain.user.UserId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the unsent emails about runs across a restart, because a long list of subscribers takes many minutes. Each
+/// email is an empty file whose name describes it.
+record ReportOutbox(Path directory) {
+    private static final Logger log = LoggerFactory.getLogger(ReportOutbox.class);
+
+    record Unsent(String guid, int version, boolean succeeded, UserId user) {
+        private static Unsent parse(String fileName) {
+            String[] fields = fileName.split(" ", 4);
+            if (fields.length < 4) throw new IllegalArgumentException("too few fields");
+            return new Unsent(
+                    fields[0], Integer.parseInt(fields[1]), Boolean.parseBoolean(fields[2]), new UserId(fields[3]));
+        }
+
+        private String fileName() {
+            return guid + " " + version + " " + succeeded + " " + user.value();
+        }
+    }
+
+    /// A full disk must not keep the email from being sent, so a failure is only logged.
+    void add(Unsent email, Instant now) {
+        try {
+            Path file = Files.createDirectories(directory).resolve(email.fileName());
+            Files.setLastModifiedTime(Files.writeString(file, ""), FileTime.from(now));
+        } catch (IOException failed) {
+            log.warn("could not save an unsent email app={} cause={}", email.guid, failed.toString());
+        }
+    }
+
+    void remove(Unsent email) throws IOException {
+        Files.deleteIfExists(directory.resolve(email.fileName()));
+    }
+
+    /// Returns the emails that were added since this time, and deletes the others.
+    List<Unsent> retainSince(Instant oldest) throws IOException {
+        List<Unsent> emails = new ArrayList<>();
+        if (!Files.isDirectory(directory)) return emails;
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files)
+                try {
+                    Unsent email = Unsent.parse(file.getFileName().toString());
+                    if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) remove(email);
+                    else emails.add(email);
+                } catch (IllegalArgumentException _) {
+                    log.warn("ignored an unknown file among the unsent emails file={}", file);
+                }
+        }
+        return emails;
+    }
+}
