@@ -158,7 +158,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
         if (node.settings.node().engine().isEmpty())
             for (Session session : running.sessions().agent.current().sessions().values())
                 if (session.state().isLive()) homes.recordAdopted(session.key());
-        HomeService service = closer.add(new LocalHomeService(
+        LocalHomeService service = closer.add(new LocalHomeService(
                 homes, launcher.homes(), launcher.copies(), cluster.views, cluster.nodes, node.time));
         Optional<ReplicaLimits> limits = node.settings.of(ReplicaSettings.SECTION);
         Optional<LocalReplicaService> replicas = Optional.empty();
@@ -166,7 +166,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
                 && cluster.trust().isPresent()
                 && cluster.roles().contains(Role.AGENT)
                 && node.settings.node().engine().isEmpty())
-            replicas = Optional.of(startReplication(node, closer, running, homes, limits.get()));
+            replicas = Optional.of(startReplication(node, closer, running, homes, service, limits.get()));
         else
             openCaretaker(node, closer, cluster.views, Optional.of(homes), Optional.empty())
                     .start();
@@ -192,7 +192,12 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
     }
 
     private static LocalReplicaService startReplication(
-            NodeContext node, Closer closer, RunningNode running, LocalHomes homes, ReplicaLimits limits) {
+            NodeContext node,
+            Closer closer,
+            RunningNode running,
+            LocalHomes homes,
+            LocalHomeService moves,
+            ReplicaLimits limits) {
         ClusterServices cluster = running.cluster();
         NodeId id = cluster.trust().orElseThrow().node();
         StoredCopies copies = node.apps.processLauncher.copies();
@@ -217,6 +222,7 @@ public final class HomesFeature implements Feature, StoredHomes, HomeNodes {
                         Stream.of(caretaker, replicator), node.extensions.all(HomeAlerts.class).stream())
                 .flatMap(source -> source.activeAlerts().stream())
                 .toList());
+        moves.replicateWith(replicator);
         replicator.start();
         caretaker.start();
         return replicas;

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Threads;
 import org.carrel.base.file.OutgoingTransfer;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.NodeFacts;
@@ -45,6 +46,9 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(20);
 
+    /// How long a move waits for the former home to be set aside. It is shorter than the timeout of that call.
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+
     /// The archive of a home directory that is being sent to another node.
     private record HomeArchive(Owner user, NodeName to, OutgoingTransfer bytes) {}
 
@@ -64,6 +68,11 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         return !homeArchives.isEmpty();
     });
 
+    /// The users whose homes have arrived on another node, and are not yet set aside here.
+    private final Set<Owner> leaving = ConcurrentHashMap.newKeySet();
+
+    private volatile Optional<Replicator> replicator = Optional.empty();
+
     /// @param views this node's views of the cluster
     public LocalHomeService(
             LocalHomes homes, HomeFiles files, StoredCopies copies, Views views, Nodes nodes, InstantSource time) {
@@ -74,6 +83,11 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         this.views = views;
         this.nodes = nodes;
         this.time = time;
+    }
+
+    /// Lets homes that move away leave a replica behind if they need one.
+    public void replicateWith(Replicator local) {
+        replicator = Optional.of(local);
     }
 
     @Override
@@ -98,6 +112,9 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         if (registry.isHere(user)
                 && (withFiles || copies.find(user, StoredCopy.Kind.HOME).exists()))
             return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
+        if (isLeaving(user))
+            return new Answer.Refused<>("the previous move of " + user + " is still making a replica on " + homes.me()
+                    + "; try again later");
         List<String> inUse = sessionsUsingHome(user);
         if (!inUse.isEmpty()) return refuseAsInUse(user, inUse);
         Move started;
@@ -291,17 +308,31 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     }
 
     @Override
-    public void arrived(Owner user, HomeLocations.Entry home) throws IOException {
+    public void arrived(Owner user, HomeLocations.Entry home) throws IOException, InterruptedException {
         registry.merge(HomeLocations.EMPTY.with(user, home));
+        if (!leaving.add(user)) return;
+        // If this node abandoned the move, the user may have changed files since. `HomeReconciler` returns those files.
+        boolean isUnchanged = closeArchives(user);
+        Threads.start("home-leave", () -> leave(user, home.node(), isUnchanged)).join(LEAVE_TIMEOUT);
+    }
+
+    private void leave(Owner user, NodeName destination, boolean isUnchanged) throws InterruptedException {
+
         try {
-            // If this node abandoned the move, the user may have changed files since. `HomeReconciler` returns those
-            // files.
-            boolean isUnchanged = homeArchives.values().stream()
-                    .anyMatch(archive -> archive.user().equals(user));
-            if (isUnchanged && !registry.isHere(user)) files.setAside(user, true);
+            if (!isUnchanged) return;
+            if (replicator.isPresent())
+                replicator.get().protectMovedHome(copies.find(user, StoredCopy.Kind.HOME), destination);
+            homes.setAsideFormerHome(user, files);
+        } catch (IOException failed) {
+            log.warn("could not set aside a home directory that has moved user={} cause={}", user, failed.toString());
         } finally {
-            end(user);
+            leaving.remove(user);
+            homes.reopen(user);
         }
+    }
+
+    boolean isLeaving(Owner user) {
+        return leaving.contains(user);
     }
 
     private void cancelAbandonedMoves() {
@@ -317,12 +348,17 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     }
 
     private void end(Owner user) {
-        homeArchives.entrySet().removeIf(entry -> {
+        closeArchives(user);
+        homes.reopen(user);
+    }
+
+    /// @return whether the user's home was being sent
+    private boolean closeArchives(Owner user) {
+        return homeArchives.entrySet().removeIf(entry -> {
             if (!entry.getValue().user().equals(user)) return false;
             entry.getValue().bytes().close();
             return true;
         });
-        homes.reopen(user);
     }
 
     // ---- operations on both nodes

@@ -24,6 +24,7 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeGuard;
+import org.carrel.launch.storage.HomeFiles;
 import org.carrel.launch.storage.StoredCopies;
 import org.carrel.session.Homes;
 import org.slf4j.Logger;
@@ -195,6 +196,16 @@ public final class LocalHomes implements Homes, HomeGuard {
             Entry entry = registry.claim(user);
             gate.record(user, entry, Optional.empty());
             return entry;
+        } finally {
+            arriving.remove(user);
+        }
+    }
+
+    /// Sets aside a directory whose files have all moved to another node, unless a new home has taken its place.
+    void setAsideFormerHome(Owner user, HomeFiles files) throws IOException {
+        if (!arriving.add(user)) return;
+        try {
+            if (!registry.isHere(user)) files.setAside(user, true);
         } finally {
             arriving.remove(user);
         }

@@ -53,6 +53,8 @@ public final class Replicator implements AlertSource, AutoCloseable {
     /// create sixty almost empty directories at once.
     private static final Duration MAX_FIRST_COPY_DELAY = Duration.ofMinutes(1);
 
+    private static final Duration INVENTORY_TIMEOUT = Duration.ofSeconds(1);
+
     private final LocalHomes homes;
     private final LocalReplicaService localReplicas;
     private final ReplicaFiles files;
@@ -223,6 +225,23 @@ public final class Replicator implements AlertSource, AutoCloseable {
     void sendBack(StoredCopy held, Owner owner, NodeName home) throws IOException, InterruptedException {
         AccountId account = homes.registry().owners().current(owner).orElseThrow();
         sender.sendBack(held, owner, account, nodes.at(home).api(ReplicaService.class));
+    }
+
+    /// A home that has moved to the node of its only replica would be on one disk until its next transfer. This method
+    /// therefore copies the former home to a replica on this node, on behalf of the destination.
+    void protectMovedHome(StoredCopy former, NodeName destination) throws InterruptedException {
+        Owner user = former.user();
+        OtherNode newHome = views.current().others().get(destination);
+        boolean isProtected = ClusterReplicas.inventories(nodes, views.current(), INVENTORY_TIMEOUT).entrySet().stream()
+                .filter(each -> !each.getKey().equals(destination))
+                .flatMap(each -> each.getValue().replicas().stream())
+                .anyMatch(replica -> replica.user().equals(user)
+                        && replica.label().lineage().equals(former.label().lineage()));
+        try {
+            if (newHome != null && !isProtected) new ReplicaSender(files, newHome.id()).send(former, localReplicas);
+        } catch (IOException failed) {
+            log.warn("could not keep a replica of a moved home directory user={} cause={}", user, failed.toString());
+        }
     }
 
     /// Returns the age of the last complete replica, for the home on this node whose replica is oldest.

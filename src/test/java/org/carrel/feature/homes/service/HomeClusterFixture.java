@@ -133,6 +133,7 @@ final class HomeClusterFixture implements AutoCloseable {
                             HomeAdditions.UNWATCHED),
                     Duration.ofDays(1));
             homeService = new LocalHomeService(homes, launcher.homes(), launcher.copies(), board, this::at, clock);
+            homeService.replicateWith(replicator);
             machines.put(name, this);
         }
 
@@ -256,6 +257,9 @@ final class HomeClusterFixture implements AutoCloseable {
             Await.until(
                     "the end of the move",
                     () -> homeService.latest(ADA).orElseThrow().state() != HomeService.Move.State.COPYING);
+            Await.until(
+                    "the former home is set aside",
+                    () -> machines.values().stream().noneMatch(it -> it.homeService.isLeaving(ADA)));
             return homeService.latest(ADA).orElseThrow();
         }
 

@@ -375,6 +375,16 @@ class HomeRecoveryTest {
     }
 
     @Test
+    void a_home_survives_the_loss_of_the_disk_just_after_it_has_moved_to_its_replica() throws Exception {
+        Machine holder = replicated("thesis", "dear");
+        assertThat(holder.move(true).reason()).isEmpty();
+
+        holder.replaceDisk();
+        lab.settle();
+        assertThat(lab.filesOf(ADA)).containsExactly("thesis=dear");
+    }
+
+    @Test
     void a_later_directory_on_the_former_node_of_a_moved_home_is_left_alone() throws Exception {
         replicated("thesis", "dear");
         n1 = n1.restart();
