@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.carrel.e2e.RunningCarrel;
 import org.carrel.e2e.ThreeMachines;
 import org.carrel.e2e.faults.Gateway.Refused;
@@ -89,9 +90,11 @@ final class Cluster implements AutoCloseable {
         return node.program.isEmpty() ? node.command(arguments) : node.commandOf(node.program, arguments);
     }
 
-    /// Whether an administrator sees an alert that contains the text.
-    boolean hasAlertAbout(String text) throws Exception {
-        for (Gateway gateway : gateways) if (gateway.list("troubles").toString().contains(text)) return true;
+    /// Whether an administrator sees an alert that contains the name.
+    boolean hasAlertAbout(String name) throws Exception {
+        Pattern word = Pattern.compile("\\b" + Pattern.quote(name) + "\\b");
+        for (Gateway gateway : gateways)
+            if (word.matcher(gateway.list("troubles").toString()).find()) return true;
         return false;
     }
 

@@ -70,16 +70,23 @@ record FilesCheck(Cluster cluster, Model model) {
 
     List<String> homesWithoutReplica() throws Exception {
         Gateway at = cluster.gateways.getFirst();
-        List<String> violations = new ArrayList<>();
-        for (Account account : model.accountsAt(at)) {
-            if (account.files.isEmpty()) continue;
-            JsonNode home = at.show("homes/" + account.name);
-            if (home.path("replicas")
-                    .valueStream()
-                    .allMatch(it -> it.get("node").equals(home.get("node"))))
-                violations.add("the home of " + account + " has no replica\n" + home);
-        }
-        return violations;
+        return withoutReplica(
+                at,
+                model.accountsAt(at).stream()
+                        .filter(it -> it.isActive() || !it.files.isEmpty())
+                        .map(it -> it.name)
+                        .toList());
+    }
+
+    /// @param owners the names of users, group folders or courses, as `carrel home` lists them
+    static List<String> withoutReplica(Gateway at, List<String> owners) throws Exception {
+        return at.list("homes").stream()
+                .filter(home -> owners.contains(home.get("user").asText()))
+                .filter(home -> home.path("replicas")
+                        .valueStream()
+                        .allMatch(it -> it.get("node").equals(home.get("node"))))
+                .map(home -> "the home of " + home.get("user") + " has no replica\n" + home)
+                .toList();
     }
 
     private static boolean isIntact(Response download, String file) {

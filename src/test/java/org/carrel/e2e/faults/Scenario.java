@@ -167,8 +167,16 @@ final class Scenario {
         for (Value value : values) data.add(() -> value.violations(cluster));
         checks.files(data.toArray(Check[]::new));
         checks.replicas();
+        checks.await(this::sharedFilesWithoutReplica);
         values.forEach(Value::settle);
         departures.settle();
+    }
+
+    private List<String> sharedFilesWithoutReplica() throws Exception {
+        List<String> owners = new ArrayList<>(List.of("_data.folder." + Folders.WRITABLE));
+        for (Assignment assignment : assignments.current())
+            if (!assignment.collections.isEmpty()) owners.add("_data.course." + assignment.course.id());
+        return FilesCheck.withoutReplica(cluster.gateways.getFirst(), owners);
     }
 
     private boolean perform(Action action, Gateway at) throws Exception {
