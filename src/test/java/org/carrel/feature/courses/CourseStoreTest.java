@@ -84,7 +84,7 @@ class CourseStoreTest {
     }
 
     @Test
-    void apps_that_are_removed_on_both_sides_of_a_partition_stay_removed() throws Exception {
+    void concurrent_removals_of_different_apps_are_both_kept() throws Exception {
         one.courses.put(withApps("a", "b", "c"));
         exchange();
         one.courses.put(withApps("a", "b"));
