@@ -52,9 +52,6 @@ public final class ProcessLauncher
         implements LocalLauncher, LocalProcesses, ForkingServers, ContainerHost, MemoryAccounting {
     private static final Logger log = LoggerFactory.getLogger(ProcessLauncher.class);
 
-    /// A shell reports death by a signal as this value plus the signal number.
-    private static final int SIGNAL_EXIT_BASE = 128;
-
     private final Directories directories;
     private final ProcessControl processControl;
     private final String boot;
@@ -351,20 +348,16 @@ public final class ProcessLauncher
         SessionLeader identity = SessionLeader.of(handle);
         if (identity.isAlive(boot)) return new WorkloadStatus.Alive();
         var status = SessionDirectory.of(directories, identity.id()).exitStatus();
-        if (status.isEmpty() || wasKilledByShutdown(identity, status.getAsInt())) return new WorkloadStatus.Vanished();
+        // A shutdown stops Carrel first and then signals the sessions. A status from an earlier boot therefore only
+        // shows
+        // how the app reacted to that signal.
+        if (status.isEmpty() || !identity.boot().equals(boot)) return new WorkloadStatus.Vanished();
         return new WorkloadStatus.Exited(status.getAsInt());
     }
 
     @Override
     public Collection<Handle> possiblyEnded(Set<Handle> running) {
         return exits.possiblyEnded(running);
-    }
-
-    /// Returns whether a machine shutdown ended the session. A shutdown stops Carrel first and then signals the
-    /// remaining processes. Carrel therefore sees such a session only after the reboot, with an exit status that
-    /// indicates a signal.
-    private boolean wasKilledByShutdown(SessionLeader identity, int status) {
-        return !identity.boot().equals(boot) && status > SIGNAL_EXIT_BASE;
     }
 
     @Override

@@ -283,6 +283,13 @@ abstract class ProcessContract extends LauncherContract<ProcessLauncher> {
         assertThat(launcher.status(beforeRestart(byMachine))).isEqualTo(new WorkloadStatus.Vanished());
     }
 
+    @Test
+    void a_process_that_exits_in_response_to_a_shutdown_is_reported_as_vanished_too() throws Exception {
+        Handle handle = launch(shell("trap 'exit 2' TERM; kill -TERM $$"));
+        assertThat(awaitEnd(handle)).isEqualTo(new WorkloadStatus.Exited(2));
+        assertThat(launcher.status(beforeRestart(handle))).isEqualTo(new WorkloadStatus.Vanished());
+    }
+
     private static Handle beforeRestart(Handle handle) {
         Map<String, String> fields = new HashMap<>(handle.fields());
         fields.put("boot", "00000000-0000-0000-0000-000000000000");
