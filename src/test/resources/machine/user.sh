@@ -16,10 +16,10 @@ ask() { # $1: path; then words for curl
     curl -s -m 60 -H "Authorization: Bearer $token" -H 'Content-Type: application/json' "$@" "$portal$path"
 }
 
-session_is() { # $1: its id, $2: state; says all of it
+session_is() { # $1: its id, $2: state; says all of it, also if it ends instead
     while :; do
         said=$(ask "/api/v1/sessions/$1")
-        case $said in *"\"state\":\"$2\""*) break ;; esac
+        case $said in *"\"state\":\"$2\""* | *'"state":"ended"'*) break ;; esac
         sleep 1
     done
     echo "$said"

@@ -243,7 +243,9 @@ class BootedMachineTest {
     }
 
     static JsonNode awaitState(BootedLinux machine, String session, String state) throws Exception {
-        return JSON.readTree(machine.run("session_is " + session + " " + state));
+        JsonNode found = JSON.readTree(machine.run("session_is " + session + " " + state));
+        assertThat(found.path("state").asText()).as("%s", found).isEqualTo(state);
+        return found;
     }
 
     private static String processes(BootedLinux machine, List<String> sessions) throws Exception {

@@ -25,15 +25,17 @@ class BootedNfsTest {
     private static final String ALERTS = "/api/v1/troubles";
     private static final String SETTINGS = """
             listen: 127.0.0.1:8080
+            sessions: {private-ports: false} # This kernel lacks the firewall.
             homes: {disk-by-user: {cy: 2M}}
             folders:
               lab: {groups: [lab], writable: true}
             apps:
-              editor: {kind: web, command: [perl, /srv/taker.pl, "{socket}"], memory: 64M, files: true}
+              editor: {kind: web, command: [perl, /srv/taker.pl, "{socket}"], memory: 64M, files: true, start-timeout: 5m}
               filler:
                 kind: web
                 command: [sh, -c, 'head -c 20M /dev/zero >~/big; exec perl /srv/taker.pl "$0"', "{socket}"]
                 memory: 128M
+                start-timeout: 5m
                 files: true
             """;
 
@@ -100,7 +102,9 @@ class BootedNfsTest {
         awaitAlert("manage-gids");
         assertThat(run("export_with root_squash; " + CARREL + "check")).contains("no_root_squash");
         awaitAlert("no_root_squash");
-        assertThat(run("export_with no_root_squash; " + CARREL + "check")).doesNotContain(HOMES);
+        assertThat(run("export_with no_root_squash; " + CARREL + "check"))
+                .contains("0 errors")
+                .doesNotContain("squash", "manage-gids", "could not check");
         run("while ask " + ALERTS + " | grep -q -e squash -e gids; do sleep 1; done");
         assertThat(inSession("echo again >>group-folders/lab/names; cat group-folders/lab/names"))
                 .isEqualTo("ada\nben\nagain");
