@@ -24,7 +24,7 @@ public final class StorageTrial {
     private static final int UID = Uids.LAST;
     private static final int GID = 89_999;
 
-    private static final AlertType ROOT_REFUSED = AlertType.error(
+    static final AlertType ROOT_REFUSED = AlertType.error(
                     "files.root-refused",
                     "root cannot create home directories in {directory}: {cause}",
                     "on an NFS server, replace the default `root_squash` with `no_root_squash` in /etc/exports,"

@@ -61,6 +61,9 @@ final class StorageTrialWatch {
     }
 
     private boolean affectsUsers(StorageTrial.Failure failure) {
+        // System accounts with existing homes work without root's rights, and many sites export their homes that way.
+        if (failure.type().equals(StorageTrial.ROOT_REFUSED))
+            return directories.accounts().isEmpty();
         return !failure.affectsOnlyGroupFolders() || Files.exists(directories.writableFolders());
     }
 }
