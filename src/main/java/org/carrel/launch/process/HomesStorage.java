@@ -93,6 +93,11 @@ public final class HomesStorage {
                 .isEmpty()) accept();
     }
 
+    /// Returns whether this node has last used the homes at this path.
+    boolean wasLastUsed() throws IOException {
+        return recorded().filter(it -> it.shared().equals(shared())).isPresent();
+    }
+
     /// Checks the storage without changing anything.
     /// @return the identity of the storage, or empty if it has none yet
     /// @throws Unavailable if the directory is not this node's storage

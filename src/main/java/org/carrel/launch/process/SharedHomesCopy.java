@@ -8,14 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.file.MountPoints;
+import org.carrel.launch.GroupFolder;
 
 /// Copies the homes in the state directory to shared storage, with their labels, uids and group folders. Carrel must be
 /// stopped. Nothing is deleted or overwritten, and an interrupted copy continues when it is run again.
@@ -26,21 +29,33 @@ public final class SharedHomesCopy {
 
     private final Directories local;
     private final Path target;
+    private final Path staging;
+    /// Lists the entries that are being moved from the staging directory into the target.
+    private final Path installing;
 
     public SharedHomesCopy(Directories directories, Path target) {
         this.local = directories.withHomes(
                 Directories.below(directories.state(), directories.run()).homes());
         this.target = target;
+        this.staging = target.resolve(".moving");
+        this.installing = staging.resolve("installing");
     }
 
     public Path source() {
         return local.homes();
     }
 
+    /// Returns whether an earlier run has finished the copy, so that at most the setting is missing.
+    public boolean isDone() throws IOException {
+        return new HomesStorage(local.withHomes(target)).wasLastUsed();
+    }
+
     /// Checks everything that can be known before the copy, without changing anything.
     public void check() throws IOException, InterruptedException {
         Optional<String> problem = new HomesStorage(local).problem().or(RsyncReplicas::installationProblem);
         if (problem.isPresent()) throw new IOException(problem.get());
+        Collection<String> folders = new FolderStorage(source()).problems().values();
+        if (!folders.isEmpty()) throw new IOException(String.join("; ", folders) + "; run `carrel storage` first");
         Optional<Path> unmounted = MountPoints.missingFor(target, Path.of("/etc/fstab"));
         if (unmounted.isPresent()) throw new IOException(unmounted.get() + " is not mounted; mount it first");
         if (!Files.isDirectory(target)) throw new IOException(target + " is not a directory; create it first");
@@ -54,10 +69,19 @@ public final class SharedHomesCopy {
     private void requireFreeNames() throws IOException {
         List<String> names = new ArrayList<>(names(source()));
         names.addAll(List.of(Uids.FILE, HomeLabels.DIRECTORY));
+        names.removeAll(partlyInstalled());
         for (String name : names)
             if (Files.exists(target.resolve(name), LinkOption.NOFOLLOW_LINKS))
                 throw new IOException(target.resolve(name) + " already exists, and Carrel does not merge home"
                         + " directories; choose an empty directory");
+    }
+
+    /// Returns the entries that an interrupted run has left in the target. Without labels, no node has used them.
+    private Set<String> partlyInstalled() throws IOException {
+        if (Files.notExists(installing) || Files.exists(target.resolve(HomeLabels.DIRECTORY))) return Set.of();
+        Set<String> names = new HashSet<>(names(target));
+        names.retainAll(Set.copyOf(Files.readAllLines(installing)));
+        return names;
     }
 
     /// Sessions outlive Carrel, and would keep saving to the originals.
@@ -79,8 +103,9 @@ public final class SharedHomesCopy {
     /// @return whether ACLs and extended attributes were copied too
     public boolean run() throws IOException, InterruptedException {
         new HomesStorage(local).accept();
-        Path staging = Files.createDirectories(target.resolve(".moving"), FileModes.PRIVATE_DIRECTORY);
+        Files.createDirectories(staging, FileModes.PRIVATE_DIRECTORY);
         Path copy = staging.resolve("homes");
+        for (String name : partlyInstalled()) Files.move(target.resolve(name), copy.resolve(name));
         rsync(copy, "--times", "--hard-links", "--sparse");
         boolean hasAttributes = copyAttributes(copy);
         Durable.flushTrees(List.of(staging));
@@ -92,13 +117,15 @@ public final class SharedHomesCopy {
         for (String name : List.of(Uids.FILE, Uids.FILE + ".retired"))
             if (Files.exists(local.state().resolve(name)))
                 Files.copy(local.state().resolve(name), copy.resolve(name));
+        // The copy of a folder that had its own file system is an ordinary directory.
+        FolderStorage folders = new FolderStorage(copy);
+        for (GroupFolder folder : folders.problems().keySet()) folders.accept(folder);
         install(copy);
-        Files.delete(copy);
-        Files.delete(staging);
-        Durable.flushTrees(List.of(target));
         new HomesStorage(local.withHomes(target)).accept();
         // A later user with the same name gets the same uid, and must not find the originals.
         SessionDirectory.chmod(source().toRealPath(), 0700);
+        for (Path leftover : List.of(installing, copy, staging)) Files.delete(leftover);
+        Durable.flushTrees(List.of(target, source()));
         return hasAttributes;
     }
 
@@ -114,6 +141,7 @@ public final class SharedHomesCopy {
 
     /// Moves the identity last, so that Carrel never takes a part of the homes for all of them.
     private void install(Path copy) throws IOException {
+        AtomicFile.replace(installing, String.join("\n", names(copy)).getBytes(StandardCharsets.UTF_8));
         for (String name : names(copy))
             if (!name.equals(HomeLabels.DIRECTORY)) Files.move(copy.resolve(name), target.resolve(name));
         Durable.flushTrees(List.of(target));

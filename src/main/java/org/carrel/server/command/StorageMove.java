@@ -40,25 +40,34 @@ record StorageMove(FeatureSet features, Path file, Settings settings, Path targe
         try (FileChannel _ = StartupChecks.tryLock(StateDirectory.AGENT.in(settings))
                 .orElseThrow(
                         () -> new IOException("Carrel is running; stop all sessions and then Carrel, and try again"))) {
-            copy.check();
-            if (Privileges.isRoot()) tryTarget();
             SettingsEdit edit = SettingsEdit.of(file, Map.of("homes.shared", Json.tree(target.toString())));
             if (edit.preview(features.configuration(Optional.of(file)))
                     instanceof Configuration.Loaded.Unusable unusable)
                 throw new IOException("the settings would be invalid with homes.shared:\n"
                         + unusable.report().pretty());
-            printWarnings(copy.source());
-            String question = "Move the home directories to " + target + "? [y/N] ";
-            if (!isConfirmed && !CommandEnvironment.ofThisProcess(List::of).confirm(question))
-                throw new IOException(
-                        "nothing was moved because the move was not confirmed; use --yes to skip the confirmation");
-            System.out.println("Copying and verifying the files...");
-            if (!copy.run())
-                System.out.println("Warning: " + target + " did not accept all ACLs and extended attributes.");
+            if (copy.isDone()) {
+                save(edit);
+                System.out.println(
+                        "This node already uses " + target + ", so nothing was copied. homes.shared is set.");
+                return;
+            }
+            copyFiles(copy, isConfirmed);
             save(edit);
         }
         System.out.println("Moved the home directories to " + target + ", and set homes.shared in " + file + ".");
         System.out.println("Start Carrel. The originals stay in " + copy.source() + " until you delete them.");
+    }
+
+    private void copyFiles(SharedHomesCopy copy, boolean isConfirmed) throws IOException, InterruptedException {
+        copy.check();
+        if (Privileges.isRoot()) tryTarget();
+        printWarnings(copy.source());
+        String question = "Move the home directories to " + target + "? [y/N] ";
+        if (!isConfirmed && !CommandEnvironment.ofThisProcess(List::of).confirm(question))
+            throw new IOException(
+                    "nothing was moved because the move was not confirmed; use --yes to skip the confirmation");
+        System.out.println("Copying and verifying the files...");
+        if (!copy.run()) System.out.println("Warning: " + target + " did not accept all ACLs and extended attributes.");
     }
 
     private void tryTarget() throws IOException, InterruptedException {

@@ -356,8 +356,37 @@ class HomesStorageTest {
             assertThat(shared.homes().resolve("ada/.replica.x")).exists();
             assertThat(save(start(shared), shared, BEN)).isEqualTo(ben);
             assertRefused(start(local));
+            assertThat(new SharedHomesCopy(local, shared.homes()).isDone()).isTrue();
             assertThatThrownBy(this::moveHomes).hasMessageContaining("last used those in " + shared.homes());
         }
+    }
+
+    @Test
+    void a_group_folder_with_its_own_mount_moves_with_the_homes_only_while_it_is_mounted() throws Exception {
+        save(start(local), local, ADA);
+        String mount = "mount --bind disk state/homes/.folders/lab";
+        shell("mkdir -p shared disk state/homes/.folders/lab; echo work >disk/data; " + mount);
+        try {
+            new FolderStorage(local.homes()).accept(new GroupFolder("lab", true));
+            shell("umount state/homes/.folders/lab");
+            assertThatThrownBy(this::moveHomes).hasMessageContaining("lab is not mounted");
+            shell(mount);
+            moveHomes();
+        } finally {
+            shell("umount state/homes/.folders/lab || true");
+        }
+        assertThat(shared.writableFolders().resolve("lab/data")).hasContent("work");
+        assertThat(new FolderStorage(shared.homes()).problems()).isEmpty();
+    }
+
+    @Test
+    void a_move_that_was_interrupted_between_two_homes_continues_with_the_current_files() throws Exception {
+        save(start(local), local, ADA);
+        shell("mkdir -p shared/.moving/homes shared/ada; echo outdated >shared/ada/notes");
+        shell("echo ada >shared/.moving/installing");
+        assertThat(new SharedHomesCopy(local, shared.homes()).isDone()).isFalse();
+        moveHomes();
+        assertThat(shared.homes().resolve("ada/notes")).hasContent("ada");
     }
 
     @Test
