@@ -18,6 +18,8 @@ export_with() { # $1: an option of the export; then options of rpc.mountd
     # Like a server on another machine, this one keeps running during a shutdown.
     systemd-run -q --collect --unit=mountd -p DefaultDependencies=no -p Type=forking rpc.mountd --no-nfs-version 3 "$@"
     exportfs -f
+    # After --manage-gids is turned off, the server stalls for about a minute. This request waits for the end of that.
+    stat -f /srv/nfs-homes >/dev/null
 }
 
 mount_homes() { mount -t nfs4 127.0.0.1:/ /srv/nfs-homes; }
