@@ -2,6 +2,7 @@ package org.carrel.domain.replication;
 
 import java.time.Instant;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A value that several nodes may set. A node's change replaces every value that the node has already seen. If two
 /// changes are concurrent, all nodes choose the one with the higher revision, as every released version does. The
@@ -11,7 +12,8 @@ import java.util.Objects;
 /// @param revision higher than the revision of the replaced value
 /// @param writer breaks ties. Two different values must never have the same revision and the same writer
 /// @param replaced the earlier changes that the writer had seen
-public record Latest<T>(long revision, String writer, T value, Ancestry replaced) {
+public record Latest<T>(
+        long revision, String writer, T value, @Nullable Ancestry replaced) {
     /// A revision's upper half is the time of the last revocation, and its lower half is the time of the last change.
     private static final long UPPER_HALF = 1L << 32;
     private static final long FIRST_SECOND =
@@ -64,17 +66,23 @@ public record Latest<T>(long revision, String writer, T value, Ancestry replaced
         return revision - revision % UPPER_HALF + seconds(now);
     }
 
+    private Ancestry ancestry() {
+        return Objects.requireNonNull(replaced);
+    }
+
     private static long seconds(Instant time) {
         return Math.clamp(time.getEpochSecond() - FIRST_SECOND, 0, MAX_SECONDS);
     }
 
     private Latest<T> replacedAbove(long unseenRevision, T next, String by) {
-        return new Latest<>(Math.max(revision, unseenRevision) + 1, by, next, replaced.plus(writer, revision));
+        return new Latest<>(
+                Math.max(revision, unseenRevision) + 1, by, next, ancestry().plus(writer, revision));
     }
 
     public Latest<T> merged(Latest<T> other) {
         if (revision != other.revision) return revision > other.revision ? this : other;
-        if (writer.equals(other.writer)) return new Latest<>(revision, writer, value, replaced.merged(other.replaced));
+        if (writer.equals(other.writer))
+            return new Latest<>(revision, writer, value, ancestry().merged(other.ancestry()));
         return writer.compareTo(other.writer) > 0 ? this : other;
     }
 
@@ -82,11 +90,12 @@ public record Latest<T>(long revision, String writer, T value, Ancestry replaced
     public boolean discards(Latest<?> loser) {
         if (value.equals(loser.value) || writer.equals(loser.writer) || wasImported() || loser.wasImported())
             return false;
-        return revision == loser.revision || revision > loser.revision && replaced.lacks(loser.writer, loser.revision);
+        return revision == loser.revision
+                || revision > loser.revision && ancestry().lacks(loser.writer, loser.revision);
     }
 
     public boolean fromEarlierVersion() {
-        return wasImported() || replaced.equals(Ancestry.UNKNOWN);
+        return wasImported() || ancestry().equals(Ancestry.UNKNOWN);
     }
 
     /// Each node imports an earlier version's change separately, possibly with another revision.
