@@ -127,6 +127,13 @@ public final class FolderStorage {
     }
 
     private Optional<String> problem(Identity before) throws IOException {
+        // A single server has its own copy, but never recovers from it automatically.
+        Path copy = homes.resolve(HomesDirectory.replicaName(before.folder().owner()))
+                .resolve(ReplicaDirectory.CURRENT);
+        return difference(before).map(it -> Files.isDirectory(copy) ? it + " (a copy is in " + copy + ")" : it);
+    }
+
+    private Optional<String> difference(Identity before) throws IOException {
         Path directory = directory(before.folder());
         if (!Files.isDirectory(directory)) return Optional.of(directory + " is missing");
         Identity now = observe(before.folder());

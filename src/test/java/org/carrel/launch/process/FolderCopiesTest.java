@@ -104,11 +104,11 @@ class FolderCopiesTest {
         }
     }
 
-    private void replicate() throws Exception {
+    private void replicateTo(ProcessLauncher node) throws Exception {
         StoredCopy home = n1.copies().find(OWNER, StoredCopy.Kind.HOME);
         HomeLabel label =
                 home.label().with(new HomeLabel.Transfer(new NodeName("n1"), Instant.now(), Instant.EPOCH, ""));
-        send(home, (from, to) -> n2.replicas().receive(OWNER, label, 1 << 30, from, to));
+        send(home, (from, to) -> node.replicas().receive(OWNER, label, 1 << 30, from, to));
     }
 
     private void assertMembersCanWork(ProcessLauncher node) throws Exception {
@@ -148,7 +148,7 @@ class FolderCopiesTest {
     @Test
     void a_replica_becomes_the_folder_and_gets_the_files_that_it_missed() throws Exception {
         protect(n1);
-        replicate();
+        replicateTo(n2);
         n2.replicas().restore(OWNER);
         Path recovered = n2.prepareFolder(LAB);
 
@@ -184,6 +184,22 @@ class FolderCopiesTest {
                 .hasMessageContaining(reason);
         assertThat(n1.copies().all()).noneMatch(copy -> copy.content() == StoredCopy.Content.EMPTY);
         assertThat(new FolderStorage(n1.homesDirectory()).problems()).containsOnlyKeys(LAB);
+    }
+
+    @Test
+    void a_single_server_names_its_copy_of_a_lost_folder_and_takes_the_files_back() throws Exception {
+        protect(n1);
+        replicateTo(n1);
+        Files.move(folder, root.resolve("lost"));
+        Path copy = n1.homesDirectory().resolve(".replica." + OWNER + "/files");
+        assertThatThrownBy(() -> n1.prepareFolder(LAB)).hasMessageContaining("a copy is in " + copy);
+
+        Path arrived = n1.homesDirectory().resolve(OWNER.value());
+        assertThat(new ProcessBuilder("cp", "-a", copy.toString(), arrived.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        assertMembersCanWork(n1);
     }
 
     @Test
