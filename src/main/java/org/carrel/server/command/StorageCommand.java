@@ -112,7 +112,9 @@ public final class StorageCommand implements Callable<Integer> {
         }
         if (!refused.isEmpty())
             throw new IOException("some group folders are not available: " + String.join(", ", refused) + "; "
-                    + UserHomes.FOLDER_ADVICE);
+                    + (accept
+                            ? "accepting them was not confirmed; use --yes to skip the confirmation"
+                            : UserHomes.FOLDER_ADVICE));
     }
 
     private void checkOwners(WrongOwners owners) throws IOException, InterruptedException {
