@@ -86,6 +86,11 @@ final class StudentFolder {
         }
     }
 
+    /// Without this remark, the student would seem to have deleted the files.
+    void noteMissingHandout() {
+        remarks.add("the student had not received the handout");
+    }
+
     /// Adds the work that a failed node has returned, and notes the work that may still be on such a node.
     void addFormerHomes(ZipWriter zip, Optional<Delivery> delivery) throws IOException {
         if (outcome.equals(WorkReceipt.FAILED)) return;

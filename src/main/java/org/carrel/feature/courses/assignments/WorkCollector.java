@@ -172,7 +172,9 @@ final class WorkCollector implements AssignmentScheduler.Job {
         var request = new StudentFolder.Request(
                 assignment.definition().studentFolder(), collection.due(), maxEntries, STUDENT_TIMEOUT);
         StudentFolder folder = new StudentFolder(student, storage.homes().forDeadline(), request, time.instant());
+        boolean hadHandout = store.workOf(assignment, student.account()).handedOut();
         folder.addTo(zip);
+        if (!hadHandout) folder.noteMissingHandout();
         requireActive(assignment);
         return folder;
     }

@@ -105,6 +105,19 @@ class CourseStorageTest extends AssignmentSteps {
     }
 
     @Test
+    void the_summary_says_that_a_student_never_got_the_handout() throws Exception {
+        files.full.add("full");
+        handOut("full");
+        files.move("s1" + folder, "s1/renamed/");
+        advance(HOUR);
+        assertThat(archive().getOrDefault("summary.csv", "").lines())
+                .filteredOn(it -> it.contains("had not received the handout"))
+                .singleElement()
+                .asString()
+                .startsWith("full,");
+    }
+
+    @Test
     void a_lecturers_full_home_delays_only_the_copy() throws Exception {
         handOut();
         files.full.add("lea");
