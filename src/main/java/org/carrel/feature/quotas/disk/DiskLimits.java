@@ -43,7 +43,11 @@ public record DiskLimits(long defaultBytes, Map<UserId, Long> byUser, GroupRules
                             homes.value("disk", QuotaReader::diskBytes).orElse(GroupRule.UNLIMITED_DISK),
                             readUsers(homes),
                             core.catalog().groups(),
-                            GroupDiskLimits.read(homes));
+                            GroupDiskLimits.read(
+                                    homes,
+                                    top.isSection("folders")
+                                            ? top.sectionOrEmpty("folders").keys()
+                                            : Set.of()));
                 }
 
                 @Override

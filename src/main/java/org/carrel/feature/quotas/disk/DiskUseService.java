@@ -14,6 +14,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
+import org.carrel.cli.Formatting;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.store.WriteRefused;
@@ -38,8 +39,9 @@ public final class DiskUseService {
 
     private static final AlertType GROUP_FULL = AlertType.warning(
                     "disk.group-full",
-                    "{name} has used most or all of its disk quota",
-                    "ask its members to delete files, or raise the quota in `homes.group-disk-by-name`")
+                    "{name} uses {used} of its disk quota of {limit}",
+                    "raise the quota in `homes.group-disk-by-name`, ask a folder's members to delete files, or free"
+                            + " a course's space with `carrel course-files`")
             .per("name")
             .clusterWide();
 
@@ -83,8 +85,14 @@ public final class DiskUseService {
                 .filter(owner -> levelOf(owner) != DiskLevel.OK)
                 .sorted()
                 .limit(AlertSource.MAX_ALERTS)
-                .map(owner ->
-                        GROUP_FULL.with("name", GroupDiskLimits.nameOf(owner).orElseThrow()))
+                .map(owner -> GROUP_FULL.with(
+                        "name",
+                        GroupDiskLimits.nameOf(owner).orElseThrow(),
+                        "used",
+                        Formatting.bytes(
+                                sizeOf(owner).map(DiskUseRecord.Size::bytes).orElse(0L)),
+                        "limit",
+                        Formatting.bytes(limitOf(owner).orElse(0L))))
                 .toList();
     }
 

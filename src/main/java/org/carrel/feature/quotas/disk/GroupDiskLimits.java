@@ -3,6 +3,7 @@ package org.carrel.feature.quotas.disk;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.config.QuotaReader;
 import org.carrel.domain.quota.GroupRule;
@@ -21,7 +22,7 @@ public record GroupDiskLimits(long defaultBytes, Map<Owner, Long> byOwner) {
         byOwner = Map.copyOf(byOwner);
     }
 
-    static GroupDiskLimits read(SectionReader homes) {
+    static GroupDiskLimits read(SectionReader homes, Set<String> folders) {
         SectionReader names = homes.sectionOrEmpty("group-disk-by-name");
         if (names.keys().size() > MAX_ENTRIES)
             homes.error("group-disk-by-name", "can have at most " + MAX_ENTRIES + " entries");
@@ -31,6 +32,8 @@ public record GroupDiskLimits(long defaultBytes, Map<Owner, Long> byOwner) {
             Optional<Owner> owner = parse(name);
             if (owner.isPresent()) bytes.ifPresent(it -> limits.put(owner.get(), it));
             else names.error(name, "must be folder.NAME or course.ID");
+            if (owner.isPresent() && name.startsWith(FOLDER) && !folders.contains(name.substring(FOLDER.length())))
+                names.warning(name, "has no effect, because there is no such folder in `folders`");
         }
         return new GroupDiskLimits(
                 homes.value("group-disk", QuotaReader::diskBytes).orElse(GroupRule.UNLIMITED_DISK), limits);

@@ -61,7 +61,10 @@ class DiskUseTest {
                 use, Accounts.BY_NAME, _ -> new AccountFiles.Usage(9 << 20, true, List.of()), TIME, _ -> 0);
         assertThat(uploads.remainingBytes(course)).isEqualTo(1 << 20);
         use.measured(course, 9 << 20);
-        assertThat(use.groupAlerts()).singleElement().asString().contains("course.stats");
+        assertThat(use.groupAlerts())
+                .singleElement()
+                .asString()
+                .contains("course.stats uses 9.0 MiB of its disk quota of 10.0 MiB");
     }
 
     @Test
@@ -75,6 +78,7 @@ class DiskUseTest {
             value = {
                 "homes: {disk: 5}|at least 1M",
                 "homes: {group-disk-by-name: {lab: 1G}}|folder.NAME or course.ID",
+                "homes: {group-disk-by-name: {folder.typo: 1G}}|no such folder",
                 "groups: {lab: {disk: much}}|must be a size",
                 "homes: {disk-by-user: {A B: 1G}}|not a valid user name"
             })
