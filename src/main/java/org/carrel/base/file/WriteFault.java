@@ -3,10 +3,12 @@ package org.carrel.base.file;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -35,6 +37,8 @@ public final class WriteFault {
         return switch (failed) {
             case AccessDeniedException denied -> denied.getFile() + ": permission denied";
             case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
+            case NotDirectoryException file -> file.getFile() + ": not a directory";
+            case FileAlreadyExistsException existing -> existing.getFile() + ": already exists";
             default -> String.valueOf(failed.getMessage());
         };
     }

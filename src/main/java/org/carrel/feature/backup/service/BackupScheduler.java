@@ -3,7 +3,6 @@ package org.carrel.feature.backup.service;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.base.Threads;
+import org.carrel.base.file.WriteFault;
 import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.model.Completeness;
 import org.slf4j.Logger;
@@ -125,12 +125,8 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
         }
     }
 
-    /// Describes a failure. The message of a `FileSystemException` is often only a path, so the exception type is
-    /// added.
     private static String cause(Exception failed) {
-        return failed instanceof FileSystemException file && file.getReason() == null
-                ? file.getClass().getSimpleName() + " at " + file.getFile()
-                : String.valueOf(failed.getMessage());
+        return failed instanceof IOException io ? WriteFault.describe(io) : String.valueOf(failed.getMessage());
     }
 
     private void createBackup() throws IOException, InterruptedException {

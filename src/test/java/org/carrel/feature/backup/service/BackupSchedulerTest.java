@@ -147,6 +147,6 @@ class BackupSchedulerTest {
 
         BackupScheduler nowhere = calendar(directory.resolve("none"));
         assertThat(nowhere.runIfDue()).isFalse();
-        assertThat(nowhere.activeAlerts().getFirst().what()).contains("NoSuchFile");
+        assertThat(nowhere.activeAlerts().getFirst().what()).contains("none: no such file or directory");
     }
 }
