@@ -114,6 +114,15 @@ public final class ProcessLauncher
         return SessionAccounts.describe(directories, user);
     }
 
+    /// Returns whether the handle names a local session that has no processes left, for example after a reboot.
+    public static boolean hasExited(Handle handle) {
+        try {
+            return SessionProcesses.of(SessionLeader.of(handle), Proc.bootId()).isEmpty();
+        } catch (IOException | IllegalArgumentException unknown) {
+            return false;
+        }
+    }
+
     static ProcessLauncher of(Directories directories, ProcessControl processControl) throws IOException {
         return new ProcessLauncher(directories, processControl);
     }

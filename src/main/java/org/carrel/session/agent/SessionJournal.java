@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.WriteFault;
+import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// file.
 ///
 /// `SessionRuntime.change` serializes the writes for each session.
-final class SessionJournal {
+public final class SessionJournal {
     private static final Logger log = LoggerFactory.getLogger(SessionJournal.class);
     static final String RECORD = "record";
     static final String BACKUP = "record.bak";
@@ -50,6 +52,25 @@ final class SessionJournal {
         Files.createDirectories(root);
         WriteFault.ensurePermissions(root, "rwx------");
         return new SessionJournal(root, stateDirectory);
+    }
+
+    /// Returns whether a stopped agent may have left sessions running. This changes no file, so root can call it.
+    /// @param hasExited whether a launched session is known to have no processes
+    public static boolean mayHaveRunningSessions(Path stateDirectory, Predicate<Handle> hasExited) throws IOException {
+        Path root = stateDirectory.resolve("journal");
+        if (!Files.isDirectory(root)) return false;
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(root, Files::isDirectory)) {
+            for (Path directory : directories) {
+                String name = directory.getFileName().toString();
+                if (!SessionId.isWellFormed(name) || isEmpty(directory)) continue;
+                boolean hasEnded = read(directory.resolve(RECORD), new SessionId(name), directory)
+                        .filter(it -> it.endedAt().isPresent()
+                                || it.handle().filter(hasExited).isPresent())
+                        .isPresent();
+                if (!hasEnded) return true;
+            }
+        }
+        return false;
     }
 
     /// Writes the record and syncs it to disk before returning.

@@ -20,6 +20,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.feature.publishing.build.DirectoryLauncher;
 import org.carrel.launch.Launcher.EndpointType;
+import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.session.StartResult;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.ShinyDriver;
@@ -101,6 +102,40 @@ class RealFailuresTest {
             assertThat(end.cause())
                     .isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
             assertThat(end.lastLines()).containsExactly("reading all the data");
+        }
+    }
+
+    @Test
+    void a_restore_counts_only_sessions_that_may_still_have_processes() throws Exception {
+        bench.app(
+                "serve",
+                new WebDriver(new DirectoryLauncher(), false),
+                Optional.empty(),
+                LONG_TIMEOUT,
+                "perl",
+                "-e",
+                RealAgentFixture.PERL_HTTP_SERVER,
+                "{socket}");
+        Path state = root.resolve("state/agent");
+        try (Agent agent = bench.open()) {
+            SessionId id = bench.startGranted(agent, "ada", "serve").id();
+            AgentFixture.await(agent, id, "ready");
+            Path record = state.resolve("journal/" + id).resolve(SessionJournal.RECORD);
+            Path restored =
+                    Files.createDirectories(root.resolve("journal/" + id)).resolve(SessionJournal.RECORD);
+            Files.write(restored, Files.readAllBytes(record));
+            assertThat(SessionJournal.mayHaveRunningSessions(state, ProcessLauncher::hasExited))
+                    .isTrue();
+
+            agent.stop(id, new End.Stopped("ada"));
+            Await.until("its end is written", () -> !SessionJournal.mayHaveRunningSessions(state, _ -> false));
+            assertThat(record).exists();
+            // An interrupted restore leaves the records of sessions that ran during the backup.
+            Await.until(
+                    "its processes are gone",
+                    () -> !SessionJournal.mayHaveRunningSessions(root, ProcessLauncher::hasExited));
+            Files.writeString(restored, "torn");
+            assertThat(SessionJournal.mayHaveRunningSessions(root, _ -> true)).isTrue();
         }
     }
 

@@ -114,7 +114,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 + " users and services.");
         if (homes.kept() > 0)
             System.out.println(homes.kept() + " home directories were not restored, because they already exist on"
-                    + " this machine and might be in use.");
+                    + " this machine and might be in use. To restore them, start Carrel, stop all sessions, stop Carrel,"
+                    + " and restore again.");
         for (HomeRestore.SetAside directory : homes.setAside())
             System.out.println("Set aside as "
                     + result.homesDirectory().resolve(".aside." + directory.owner() + ".TIME") + ": "

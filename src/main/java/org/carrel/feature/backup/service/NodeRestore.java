@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.file.Durable;
 import org.carrel.cluster.legacy.StoredUsers;
@@ -41,13 +40,14 @@ import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.host.Privileges;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.server.lifecycle.StartupChecks;
+import org.carrel.session.agent.SessionJournal;
 import org.jspecify.annotations.Nullable;
 
 /// Restores one node from a backup onto this machine. The settings and state files come first, because the settings say
 /// where everything else belongs.
 ///
-/// If the machine already has a session journal, the sessions in it may still be running. The existing journal, ledger
-/// and home directories are then newer than the backup. They are kept, so that Carrel can reconnect to the sessions.
+/// If sessions may still be running on the machine, the existing journal, ledger and home directories are newer than
+/// the backup. They are kept, so that Carrel can reconnect to the sessions.
 ///
 /// This process drops root privileges before it restores home directories. The privileged starter unpacks them.
 public final class NodeRestore implements AutoCloseable {
@@ -178,7 +178,7 @@ public final class NodeRestore implements AutoCloseable {
 
     private void files(InputStream from) throws IOException, InterruptedException {
         Path state = Path.of(node.state());
-        hasSessions = hasEntries(StateDirectory.AGENT.in(state).resolve("journal"));
+        hasSessions = SessionJournal.mayHaveRunningSessions(StateDirectory.AGENT.in(state), ProcessLauncher::hasExited);
         List<Path> kept = new ArrayList<>();
         if (hasSessions) {
             kept.addAll(List.of(StateDirectory.AGENT.in(state), StateDirectory.SESSION_LOGS.in(state)));
@@ -213,13 +213,6 @@ public final class NodeRestore implements AutoCloseable {
         Path agent = StateDirectory.AGENT.in(state);
         if (Files.exists(agent)) uids.add((int) Files.getAttribute(agent, "unix:uid"));
         return uids;
-    }
-
-    private static boolean hasEntries(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) return false;
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.findAny().isPresent();
-        }
     }
 
     private Settings load() throws IOException {
