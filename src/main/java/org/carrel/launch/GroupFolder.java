@@ -31,6 +31,11 @@ public record GroupFolder(String name, boolean writable) {
                 + hash.substring(0, HASH_DIGITS));
     }
 
+    /// Returns the name of the file, next to the folder, which shows that copied files wait to get their owners back.
+    public static String restrictedNotice(Owner owner) {
+        return ".restricted." + owner;
+    }
+
     public static boolean isOwner(Owner owner) {
         return owner instanceof Owner.OfApp(String app, Owner.Role role)
                 && role == Owner.Role.STORAGE

@@ -2,16 +2,19 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Follows a writable folder from an earlier version through protection, loss, recovery and its quota, on two nodes.
+/// Follows a writable folder from an earlier version through protection, loss, recovery, quota and deletion, on two
+/// nodes.
 @Needs({Needs.Thing.ROOT, Needs.Thing.RSYNC})
 @LongScenario("group-folders")
 class FolderProtectionTest {
@@ -33,6 +36,7 @@ class FolderProtectionTest {
                 homes: {replicas: {every: 5s}, group-disk: 1M}
                 folders:
                   work: {groups: [admin], writable: true, node: n1}
+                  scratch: {groups: [admin], writable: true, protect: false, node: "n1"}
                   orphan: {groups: [admin], writable: true, node: n9}
                 """.formatted(app))) {
             first = cluster.nodes().getFirst();
@@ -48,6 +52,8 @@ class FolderProtectionTest {
             run(id, "fallocate -l 30M work/large");
             assertThat(first.awaitState("admin", id, "ended").toString()).contains("group folder kept growing");
             awaitAlert("folder.work has used");
+
+            deletedFoldersStayDeleted(cluster.nodes().getLast());
         }
     }
 
@@ -57,7 +63,7 @@ class FolderProtectionTest {
         assertThat(work("refused", "ls -d work")).doesNotStartWith("work");
         assertThat(first.command("storage").status()).isOne();
         assertThat(first.command("storage", "--accept", "--yes").status()).isZero();
-        assertThat(work("writer", "echo results >work/table; chmod 600 work/table"))
+        assertThat(work("writer", "echo results | tee work/table scratch/table >work/own; chmod 600 work/own"))
                 .isEmpty();
     }
 
@@ -68,12 +74,48 @@ class FolderProtectionTest {
         Await.until("the replica has the file", TIMEOUT, () -> Files.exists(replica));
         assertThat(backUp()).doesNotContain("not backed up");
 
-        Files.move(folder, folder.resolveSibling(".lost"));
+        Path notice = folder.resolveSibling(".restricted._data.folder.work");
+        Files.move(folder, directory.resolve("lost"));
         Await.until(
                 "the folder is back",
                 TIMEOUT,
-                () -> Files.exists(folder.resolve("table")) && !alerts().contains("folder work"));
-        assertThat(work("reader", "cat work/table")).isEqualTo("results");
+                () -> Files.exists(folder.resolve("table")) && alerts().contains("delete " + notice + " on n1"));
+        assertThat(work("reader", "cat work/table work/own 2>/dev/null; true")).isEqualTo("results");
+        Files.delete(notice);
+        Await.until("the alert has ended", TIMEOUT, () -> !alerts().contains("folder work"));
+    }
+
+    /// The second node keeps the folders in its settings, like a node that lags behind.
+    private void deletedFoldersStayDeleted(RunningCarrel second) throws Exception {
+        assertThat(first.command("folder", "work", "--delete", "--yes").output())
+                .contains("still in the settings");
+        Path settings = first.state().resolve("carrel.yaml");
+        String before = Files.readString(settings);
+        Files.writeString(settings, before.replaceAll("(?m)^ +(work|scratch): .*\n", ""));
+        Await.until(
+                "the settings apply",
+                TIMEOUT,
+                () -> !first.get("admin", "/api/v1/folders").toString().contains("scratch"));
+        assertThat(first.command("folder", "work", "--delete").status()).isOne();
+        for (String name : List.of("work", "scratch")) {
+            assertThat(folder.resolveSibling(name).resolve("table")).exists();
+            assertThat(first.command("folder", name, "--delete", "--yes").status())
+                    .isZero();
+        }
+        Await.until("no copy is left", TIMEOUT, () -> !hasCopies(first) && !hasCopies(second));
+        assertThat(first.command("storage").status()).isZero();
+
+        Files.writeString(settings, before);
+        awaitAlert("work is in the settings, but an administrator has deleted it");
+        assertThat(folder).doesNotExist();
+    }
+
+    private static boolean hasCopies(RunningCarrel node) throws Exception {
+        try (var files = Files.walk(node.state().resolve("n/homes"))) {
+            return files.anyMatch(file -> file.endsWith("table"));
+        } catch (UncheckedIOException beingDeleted) {
+            return true;
+        }
     }
 
     private String backUp() throws Exception {

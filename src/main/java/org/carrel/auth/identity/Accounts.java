@@ -49,6 +49,11 @@ public interface Accounts {
         return owner.is(Owner.Role.STORAGE) ? Optional.of(new AccountId(owner + "~0")) : Optional.empty();
     }
 
+    /// Returns whether an administrator has deleted this storage, whose name is then never used again.
+    default boolean isDeletedStorage(Owner owner) {
+        return false;
+    }
+
     /// Returns the account that had the name at the given time. Use this method for data from earlier Carrel
     /// versions, which stored only names.
     default AccountId idAt(UserId name, Instant time) {

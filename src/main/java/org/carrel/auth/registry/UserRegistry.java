@@ -77,11 +77,16 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     private static final RecordType<HandOver> HAND_OVERS = RecordType.of(
                     "hand-overs", HandOver.class, HandOver::merged, MAX_USERS)
             .readBy(NodeGroup.ALL_NODES);
+    /// The deleted storage, keyed by its owner. The value is always true.
+    private static final RecordType<Boolean> DELETED_STORAGE = RecordType.of(
+                    "deleted-storage", Boolean.class, Boolean::logicalOr, MAX_USERS)
+            .readBy(NodeGroup.ALL_NODES);
 
     private final InstantSource clock;
     private final ReplicatedMap<RegisteredUser> users;
     private final ReplicatedMap<Integer> fileUsers;
     private final ReplicatedMap<HandOver> handOvers;
+    private final ReplicatedMap<Boolean> deletedStorage;
     private final UserProfiles profiles;
     private final Map<UserId, NameHistory> histories = new ConcurrentHashMap<>();
     private final Map<UserId, Entry> byName = new ConcurrentHashMap<>();
@@ -111,9 +116,11 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         users = store.map(USERS);
         fileUsers = store.map(FILE_USERS);
         handOvers = store.map(HAND_OVERS);
+        deletedStorage = store.map(DELETED_STORAGE);
         profiles = new UserProfiles(store);
         users.subscribe((_, user) -> index(user));
         fileUsers.subscribe((name, generation) -> indexFileUser(new UserId(name), generation));
+        deletedStorage.subscribe((_, _) -> notifyListeners());
         handOvers.subscribe((_, _) -> notifyListeners());
     }
 
@@ -231,6 +238,17 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
     @Override
     public long version() {
         return version.get();
+    }
+
+    @Override
+    public boolean isDeletedStorage(Owner owner) {
+        return deletedStorage.get(owner.value()).orElse(false);
+    }
+
+    /// Makes all nodes set the storage aside, like the home of a removed user. This also works on a full disk.
+    public void deleteStorage(Owner owner) throws IOException {
+        deletedStorage.enforce(owner.value(), _ -> true);
+        deletedStorage.awaitReplication();
     }
 
     @Override

@@ -83,7 +83,7 @@ public interface Audit {
         MACHINE_END,
         /// The build of an app's environment was started, or the environment was removed.
         ENVIRONMENT,
-        /// The content of a read-only group folder was replaced.
+        /// The content of a read-only group folder was replaced, or a writable one was deleted.
         FOLDER,
         /// An administrator announced or withdrew a notice to all users.
         NOTICE,

@@ -15,6 +15,7 @@ import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
+import org.carrel.launch.GroupFolder;
 import org.carrel.web.api.ApiClient;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.api.Me;
@@ -22,26 +23,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Implements `carrel folder`, which lists group folders and uploads the content of read-only ones.
+/// Implements `carrel folder`, which lists group folders, fills read-only ones and deletes writable ones.
 @Command(
         name = "folder",
         description = {
-            "List group folders, or replace the content of a read-only one.",
-            "An upload asks for your password, unless you run the command as root on a node."
+            "List group folders, replace the content of a read-only one, or delete a writable one.",
+            "A change asks for your password, unless you run the command as root on a node."
         },
         footer = {"", "Example:", "  carrel folder stats-data ./data"})
 public final class FolderCommand extends ApiCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Name of a read-only folder.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Name of a folder.")
     String name = "";
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "DIRECTORY", description = "Directory to upload.")
     Optional<Path> directory = Optional.empty();
+
+    @Option(names = "--delete", description = "Delete a writable folder that is no longer in the settings.")
+    boolean delete;
 
     @Option(names = "--yes", description = "Skip the confirmation prompt.")
     boolean yes;
 
     @Override
     public Integer call() throws IOException, CommandException {
+        if (delete) return deleteFolder();
         if (!name.isEmpty() && directory.filter(Files::isDirectory).isEmpty())
             throw new CommandException(ExitCode.USAGE, "Give an existing directory after the folder's name.");
         ApiClient client = client();
@@ -56,6 +61,25 @@ public final class FolderCommand extends ApiCommand {
                             false)
                     .forEach(this::println);
         return ExitCode.OK.code();
+    }
+
+    private int deleteFolder() throws IOException, CommandException {
+        if (!GroupFolder.NAME.matcher(name).matches() || directory.isPresent())
+            throw new CommandException(ExitCode.USAGE, "With --delete, give only the folder's name.");
+        String question = "Delete " + name + " with its replicas and snapshots? The name cannot be used again. [y/N] ";
+        if (!yes && !environment().confirm(question))
+            throw new CommandException(
+                    ExitCode.FAILED, "The folder was not deleted. To skip the confirmation prompt, use --yes.");
+        withPassword(client()).delete(FolderResources.PATH + "/" + name);
+        if (!server.json) println("The nodes are deleting " + name + ". Existing backups still contain its files.");
+        return ExitCode.OK.code();
+    }
+
+    private ApiClient withPassword(ApiClient client) throws IOException, CommandException {
+        return client.isLocal()
+                ? client
+                : server.passwordClient(
+                        client.address(), client.get(ApiProtocol.ME, Me.class).user(), environment());
     }
 
     private List<String> row(FolderInfo folder) {
@@ -82,15 +106,12 @@ public final class FolderCommand extends ApiCommand {
         if (folder.uploadedAt() != null && !yes && !environment().confirm("Replace all files in " + name + "? [y/N] "))
             throw new CommandException(
                     ExitCode.FAILED, "The folder was not changed. To skip the confirmation prompt, use --yes.");
-        ApiClient confirmed = client.isLocal()
-                ? client
-                : server.passwordClient(
-                        client.address(), client.get(ApiProtocol.ME, Me.class).user(), environment());
-        return confirmed.upload(
-                FolderResources.PATH + "/" + name + "/content",
-                FolderResources.MEDIA_TYPE,
-                out -> pack(source, entries, out),
-                FolderInfo.class);
+        return withPassword(client)
+                .upload(
+                        FolderResources.PATH + "/" + name + "/content",
+                        FolderResources.MEDIA_TYPE,
+                        out -> pack(source, entries, out),
+                        FolderInfo.class);
     }
 
     private static List<Path> entriesOf(Path source) throws IOException, CommandException {

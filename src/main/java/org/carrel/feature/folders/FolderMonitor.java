@@ -24,6 +24,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAlerts;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.UserHomes;
 import org.carrel.launch.storage.FolderCheck;
 import org.carrel.server.NodeContext;
@@ -55,6 +56,12 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
                     "Carrel will retry. Stop the members' sessions on {from}. If that node is lost, run"
                             + " `carrel home restore {owner}`")
             .per("folder");
+    private static final AlertType RESTRICTED = AlertType.warning(
+                    "folder.restricted",
+                    "the group folder {folder} was restored or moved, and its private or read-only files have lost their owners",
+                    "give the files back with `chown`, as the guide to group folders describes. Then delete {file} on {node}")
+            .per("folder")
+            .clusterWide();
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// The privileged starter logs each failed check.
     private static final Duration RETRY_DELAY = Duration.ofSeconds(20);
@@ -120,7 +127,7 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
             if (elsewhere.isEmpty())
                 return awaitsDecision(folder, checkIfChanged(folder))
                         ? Optional.of(UNPROTECTED.with("folder", folder.name()))
-                        : Optional.empty();
+                        : restrictedFiles(folder);
             if (!isPinned(folder)) return Optional.empty();
             return Optional.of(MOVING.with(
                     "folder",
@@ -137,6 +144,14 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
             checked.remove(folder.name());
             return Optional.of(UNAVAILABLE.with("folder", folder.name(), "node", me, "cause", failed.getMessage()));
         }
+    }
+
+    private Optional<Alert> restrictedFiles(FolderSettings folder) throws IOException, InterruptedException {
+        Path notice = folders.directory(folder)
+                .resolveSibling(GroupFolder.restrictedNotice(folder.folder().owner()));
+        return timeouts.run(notice, TIMEOUT, () -> Files.exists(notice))
+                ? Optional.of(RESTRICTED.with("folder", folder.name(), "file", notice, "node", me))
+                : Optional.empty();
     }
 
     private FolderCheck.Result checkIfChanged(FolderSettings folder) throws IOException, InterruptedException {
@@ -218,7 +233,7 @@ final class FolderMonitor implements HomeAlerts, AttachedHomes {
     }
 
     /// Other nodes may not have mounted the shared homes.
-    private boolean storesFolders() {
+    boolean storesFolders() {
         return node.settings.node().roles().contains(Role.AGENT)
                 && node.settings.node().engine().isEmpty();
     }

@@ -13,6 +13,7 @@ import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.publishing.api.SharedArchives;
+import org.carrel.launch.GroupFolder;
 import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
@@ -22,11 +23,19 @@ public record FolderResources(
         Supplier<List<FolderSettings>> settings,
         ReplicatedMap<FolderContent> contents,
         SharedArchives archives,
+        Deleter deleter,
         Audit audit,
         InstantSource time) {
     static final String PATH = ApiProtocol.ROOT + "/folders";
     static final String MEDIA_TYPE = "application/gzip";
     private static final String NOT_FOUND = "the folder is not in the settings, or you are not one of its uploaders";
+    private static final String NEVER_CREATED = "no writable folder with this name has been created";
+
+    /// Deletes a writable folder on all nodes.
+    public interface Deleter {
+        /// @return false if the folder has never existed
+        boolean delete(GroupFolder folder) throws IOException;
+    }
 
     public List<Route> routes() {
         return List.of(
@@ -45,7 +54,34 @@ public record FolderResources(
                         .fails(404, NOT_FOUND)
                         .fails(409, "the folder is writable, or this node does not have the gateway role")
                         .fails(507, "the server does not have enough disk space")
-                        .handledBy(this::upload));
+                        .handledBy(this::upload),
+                Route.delete(
+                                PATH + "/{folder}",
+                                "deleteFolder",
+                                "Delete a writable group folder with its replicas and snapshots")
+                        .requires(AccessRule.ADMIN_PASSWORD)
+                        .answersNoContent("the nodes are deleting the files")
+                        .fails(404, NEVER_CREATED)
+                        .fails(409, "the folder is still in the settings, or this node cannot delete folders")
+                        .handledBy(this::delete));
+    }
+
+    private Answer delete(ApiCall call) {
+        String name = call.pathParameter("folder");
+        if (!GroupFolder.NAME.matcher(name).matches()) throw call.refuse(404, NEVER_CREATED);
+        GroupFolder folder = new GroupFolder(name, true);
+        if (settings.get().stream().anyMatch(it -> it.folder().equals(folder)))
+            throw call.refuse(409, "the folder is still in the settings; remove it there first");
+        try {
+            if (!deleter.delete(folder)) throw call.refuse(404, NEVER_CREATED);
+        } catch (IOException refused) {
+            throw call.refuse(409, String.valueOf(refused.getMessage()));
+        }
+        audit.note(call.auditEntry(Audit.EventType.FOLDER)
+                .with("folder", name)
+                .with("action", "delete")
+                .withRequest(call.head()));
+        return Answer.empty(204);
     }
 
     private Stream<FolderSettings> managed(ApiCall call) {

@@ -10,7 +10,6 @@ import org.carrel.base.OnDemandLoop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.store.ReplicatedMap;
-import org.carrel.cluster.trust.Role;
 import org.carrel.config.SettingsSection;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAlerts;
@@ -26,6 +25,7 @@ import org.carrel.session.agent.SessionFolders;
 public final class FoldersFeature implements Feature {
     private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STORAGE_CHECK_INTERVAL = Duration.ofSeconds(3);
+    private static final Duration DELETION_RETRY_INTERVAL = Duration.ofMinutes(1);
     private static final Duration DOWNLOAD_RETRY_INTERVAL = Duration.ofSeconds(10);
 
     @Override
@@ -40,8 +40,11 @@ public final class FoldersFeature implements Feature {
 
     @Override
     public Startup open(NodeContext node) throws IOException {
+        WritableFolders writable = new WritableFolders(node);
+        DeletedFolders deleted = new DeletedFolders(node, writable);
         Supplier<List<FolderSettings>> settings =
                 () -> node.apps.configured.settings().of(FoldersSection.SECTION).stream()
+                        .filter(it -> !deleted.contains(it.folder()))
                         .map(it -> it.restrictedBy(node.apps.configured.outdated()))
                         .toList();
         ReplicatedMap<FolderContent> contents = node.store.map(FolderContent.TYPE);
@@ -50,13 +53,13 @@ public final class FoldersFeature implements Feature {
                 .anyMatch(it -> it.archive().digest().equals(digest)));
         FolderGrants grants = new FolderGrants(
                 StateDirectory.AGENT.in(node.settings).resolve("folder-grants"), settings, node.users.statuses);
-        WritableFolders writable = new WritableFolders(node);
         FolderMonitor monitor = new FolderMonitor(node, settings, writable, grants);
         MemberFolders members = new MemberFolders(node, settings, grants, writable, monitor);
         ReadOnlyCopies copies = new ReadOnlyCopies(contents, archives, node.apps.processLauncher::prepareFolder);
         node.extensions.provide(SessionFolders.class, members);
         node.extensions.provide(AlertSource.class, members);
         node.extensions.provide(AlertSource.class, monitor);
+        node.extensions.provide(AlertSource.class, deleted);
         node.extensions.provide(HomeAlerts.class, monitor);
         node.extensions.provide(AttachedHomes.class, monitor);
         node.extensions.provide(AlertSource.class, copies.problems);
@@ -79,13 +82,18 @@ public final class FoldersFeature implements Feature {
                     () -> monitor.update(running.cluster().views.current())));
             node.apps.configured.onReload(storage::request);
             storage.request();
-            if (node.settings.node().roles().contains(Role.AGENT)
-                    && node.settings.node().engine().isEmpty()) {
+            if (monitor.storesFolders()) {
+                OnDemandLoop deletions = node.closer.add(
+                        new OnDemandLoop("folder-deletions", DELETION_RETRY_INTERVAL, deleted::setAsideUnprotected));
+                node.users.registry.onChange(deletions::request);
+                deletions.request();
                 OnDemandLoop downloads =
                         node.closer.add(new OnDemandLoop("folder-downloads", DOWNLOAD_RETRY_INTERVAL, copies::update));
                 contents.subscribe((_, _) -> downloads.request());
             }
-            running.web().addRoutes(new FolderResources(settings, contents, archives, node.audit, node.time).routes());
+            running.web()
+                    .addRoutes(new FolderResources(settings, contents, archives, deleted::delete, node.audit, node.time)
+                            .routes());
         };
     }
 }

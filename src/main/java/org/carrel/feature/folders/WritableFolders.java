@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Closer;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -13,6 +14,7 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.homes.api.HomeMover;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.storage.FolderCheck;
 import org.carrel.server.NodeContext;
 import org.carrel.server.PrivilegedStartup;
@@ -37,6 +39,13 @@ final class WritableFolders {
     /// Returns the node that stores a protected folder. After a recovery, it differs from the node in the settings.
     Optional<NodeName> location(FolderSettings folder) {
         return homes.entry(folder.folder().owner()).map(HomeLocations.Entry::node);
+    }
+
+    /// Returns all writable folders that have ever been created.
+    List<GroupFolder> created() {
+        return known.all().keySet().stream()
+                .map(name -> new GroupFolder(name, true))
+                .toList();
     }
 
     boolean isHere(FolderSettings folder) {

@@ -14,30 +14,66 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
+import org.carrel.domain.home.StoredCopy;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 
 /// Works on the files of a writable group folder, which belong to many uids and can have any mode (docs/adr/0069).
 final class FolderFiles {
-    /// The modes of files in a copy, for chmod(1). Uids differ between nodes, so a copy cannot keep the owners, and an
-    /// author can reach a file only through the group.
-    static final String MODES = "ug+rwX,o=,a-st";
+    /// The modes of files in a copy, for chmod(1). The folder's own uid owns them and must be able to read them.
+    /// The group never gains a right.
+    static final String MODES = "u+rX,o-rwx,ug-s";
     /// The same modes for rsync(1), together with the setgid bit that `share` gives to directories.
-    static final String RSYNC_MODES = "ug+rwX,o-rwxt,ug-s,Dg+s";
+    static final String RSYNC_MODES = MODES + ",Dg+s";
 
-    private static final String SET_MODES =
-            "chmod -R " + MODES + " \"$1\" && cd \"$1\" && exec find . -type d -execdir chmod g+s {} +";
+    private static final String SET_MODES = "chmod -R " + MODES
+            + " \"$1\" && chmod 770 \"$1\" && cd \"$1\" && exec find . -type d -execdir chmod g+s {} +";
+    /// A test for find(1): the owner has a right that the group lacks.
+    private static final String RESTRICTED = "( ! -perm -040 -o -perm -200 ! -perm -020 -o -type d ! -perm -010 )";
+    /// A test for find(1): the group has a right that other users lack.
+    private static final String GROUP_ONLY =
+            "( -perm -040 ! -perm -004 -o -perm -020 ! -perm -002 -o -perm -010 ! -perm -001 )";
+    /// A search fails if a member deletes a directory at the wrong moment.
+    private static final int MAX_SEARCHES = 3;
     /// Source: Linux's `capability.h`.
     private static final int CAP_SYS_CHROOT = 18;
 
     private FolderFiles() {}
 
-    /// Opens a copy to the folder's members. The group changes last, so no member can interfere with the other steps.
+    /// Prepares a folder for a copy, in which every file will have the folder's group. The members would inherit the
+    /// rights of any other group, such as the private group of a file that was moved from a home.
+    static void closeOtherGroups(Path folder) throws IOException {
+        if (HomesDirectory.content(folder) != StoredCopy.Content.FILES) return;
+        // A copy that is not in use yet belongs to the folder's own uid, and has only one group.
+        if ((int) Files.getAttribute(folder, "unix:uid") != 0) return;
+        String gid = Integer.toString(gidOf(folder));
+        List<String> command = find(folder, "! -gid " + gid + " " + GROUP_ONLY + " -execdir");
+        command.addAll(PerlScript.command("close-group.pl", gid, "{}", "+"));
+        for (int attempt = 1; ; attempt++)
+            try {
+                run(OptionalInt.empty(), command);
+                return;
+            } catch (IOException failed) {
+                if (attempt == MAX_SEARCHES || failed instanceof InterruptedIOException) throw failed;
+            }
+    }
+
+    private static List<String> find(Path directory, String expression) {
+        List<String> command = new ArrayList<>(List.of("find", directory + "/", "-ignore_readdir_race"));
+        command.addAll(List.of(expression.split(" ", -1)));
+        return command;
+    }
+
+    /// Gives a copy the folder's group. The group changes last, so no member can interfere with the other steps.
     /// @param owner the uid and gid of the folder's copies
-    static void share(Path copy, FileOwner owner, int gid) throws IOException {
+    /// @param notice the file that receives the uid if an author has lost a right by no longer being the owner
+    static void share(Path copy, FileOwner owner, int gid, Path notice) throws IOException {
         String path = copy.toString();
         run(OptionalInt.empty(), List.of("chown", "-RhP", owner.uid() + ":" + owner.gid(), path));
         run(OptionalInt.of(owner.uid()), List.of("/bin/sh", "-c", SET_MODES, "carrel-share", path));
+        if (run(OptionalInt.empty(), find(copy, RESTRICTED + " -print -quit")))
+            AtomicFile.replace(notice, (owner.uid() + "\n").getBytes(StandardCharsets.US_ASCII));
         Files.walkFileTree(copy, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
@@ -87,11 +123,13 @@ final class FolderFiles {
         return gid;
     }
 
-    private static void run(OptionalInt uid, List<String> command) throws IOException {
+    /// @return whether the program printed anything
+    private static boolean run(OptionalInt uid, List<String> command) throws IOException {
         try (UserProgram program = UserProgram.start(uid, command, Map.of())) {
             // A large folder takes longer than `awaitSuccess` waits.
-            program.output().transferTo(OutputStream.nullOutputStream());
-            program.awaitSuccess("could not give the files of a group folder to its members");
+            long printed = program.output().transferTo(OutputStream.nullOutputStream());
+            program.awaitSuccess("could not set the permissions in a group folder");
+            return printed > 0;
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for " + command.getFirst());

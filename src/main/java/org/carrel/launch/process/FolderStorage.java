@@ -78,6 +78,10 @@ public final class FolderStorage {
         return homes.resolve(DIRECTORY).resolve(folder.name());
     }
 
+    Path restrictedNotice(Owner owner) {
+        return homes.resolve(DIRECTORY).resolve(GroupFolder.restrictedNotice(owner));
+    }
+
     /// Returns the directory that has the owner's files. A folder that arrives from a replica, a backup or another
     /// node is stored like any home, until `GroupDirectories` moves it to its own path.
     Path homeOf(Owner owner) throws IOException {

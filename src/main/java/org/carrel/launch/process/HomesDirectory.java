@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.carrel.base.file.Durable;
+import org.carrel.base.file.FileModes;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
@@ -96,8 +97,13 @@ final class HomesDirectory implements StoredCopies {
 
     /// Opens files that are about to enter a group folder to its members. Does nothing for any other home.
     void shareWithMembers(Owner owner, Path files) throws IOException {
-        if (hasMembers(owner))
-            FolderFiles.share(files, owners.of(owner), FolderFiles.gidOf(folders.verifiedHomeOf(owner)));
+        if (hasMembers(owner)) share(owner, files, FolderFiles.gidOf(folders.verifiedHomeOf(owner)));
+    }
+
+    private void share(Owner owner, Path files, int gid) throws IOException {
+        Path notice = folders.restrictedNotice(owner);
+        Files.createDirectories(notice.resolveSibling(""), FileModes.PRIVATE_DIRECTORY);
+        FolderFiles.share(files, owners.of(owner), gid, notice);
     }
 
     HomeLabels labels() {
@@ -246,10 +252,12 @@ final class HomesDirectory implements StoredCopies {
         return ifUnchanged(copy, () -> {
             Path files = files(copy);
             HomeLabel label = copy.label();
-            if (isAccountGone && copy.kind() == Kind.HOME && isOfSystemAccount(files)) return false;
+            boolean isFolder = copy.kind() == Kind.HOME && hasMembers(copy.user());
+            if (isAccountGone && copy.kind() == Kind.HOME && !isFolder && isOfSystemAccount(files)) return false;
             if (copy.kind() == Kind.HOME && folders.isMounted(copy.user()))
                 throw new IOException(files + " is an outdated copy on its own file system; save its newer files,"
                         + " unmount it, and run `carrel storage --accept`");
+            if (isFolder && !isAccountGone) FolderFiles.closeOtherGroups(files);
             boolean hasFiles = content(files) == Content.FILES;
             moveAside(
                     copy.user(),
@@ -306,7 +314,7 @@ final class HomesDirectory implements StoredCopies {
         Path target = folders.directory(folder);
         if (!Files.isDirectory(arrived, LinkOption.NOFOLLOW_LINKS)) return;
         boolean isOtherMount = folders.hasOwnMount(Files.exists(target) ? target : target.resolveSibling(""));
-        if (!isOtherMount || FolderFiles.gidOf(arrived) != gid) FolderFiles.share(arrived, owners.of(owner), gid);
+        if (!isOtherMount || FolderFiles.gidOf(arrived) != gid) share(owner, arrived, gid);
         if (isOtherMount)
             throw new IOException(
                     "its files have arrived in " + arrived + ", which is on another file system; copy them to " + target

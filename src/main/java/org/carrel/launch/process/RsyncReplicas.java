@@ -141,6 +141,7 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
     /// Only root can read the files of all members of a group folder, so that daemon is confined to the folder instead.
     /// Where it cannot be confined, it has a member's rights, and reports the files that it cannot read.
     private UserProgram startDaemon(Path directory, Owner user) throws IOException {
+        if (homes.hasMembers(user)) FolderFiles.closeOtherGroups(directory);
         if (homes.hasMembers(user) && FolderFiles.canChroot())
             return UserProgram.start(
                     OptionalInt.empty(),

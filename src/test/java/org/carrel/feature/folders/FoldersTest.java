@@ -56,6 +56,22 @@ class FoldersTest {
         assertThat(upload("data", "b", "root", "admin")).isEqualTo(202);
     }
 
+    private int delete(String folder, String user, String... groups) throws Exception {
+        return fixture.sendWithCsrf(TestRequest.of("DELETE", "/api/v1/folders/" + folder)
+                        .as(user, groups)
+                        .with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED))
+                .status();
+    }
+
+    @Test
+    void only_administrators_delete_a_writable_folder_and_only_after_it_has_left_the_settings() throws Exception {
+        assertThat(delete("data", "ada")).isEqualTo(403);
+        assertThat(delete("lab", "root", "admin")).isEqualTo(409);
+        assertThat(delete("typo", "root", "admin")).isEqualTo(404);
+        assertThat(delete("No.Name", "root", "admin")).isEqualTo(404);
+        assertThat(delete("data", "root", "admin")).isEqualTo(204);
+    }
+
     @Test
     void a_failed_update_keeps_the_previous_version_until_a_retry_succeeds() throws Exception {
         ReadOnlyCopies copies = new ReadOnlyCopies(fixture.folderContents, fixture.archives, _ -> directory);

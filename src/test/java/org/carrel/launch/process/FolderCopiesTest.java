@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the identity and the copies of a writable group folder, with real uids, tar and rsync.
 @Needs({Needs.Thing.ROOT, Needs.Thing.RSYNC})
@@ -53,7 +55,7 @@ class FolderCopiesTest {
         n1 = launcher("n1");
         n2 = launcher("n2");
         folder = n1.prepareFolder(LAB);
-        assertThat(run(ADA, folder, "mkdir sub; echo plan >sub/plan; chmod 0 sub/plan; chmod 700 sub; ln -s /etc link"))
+        assertThat(run(ADA, folder, "mkdir sub; echo plan >sub/plan; ln -s /etc link"))
                 .isEmpty();
     }
 
@@ -119,6 +121,7 @@ class FolderCopiesTest {
         assertThat(run(BEN, copy, "echo too >>sub/new; cat sub/new")).isEqualTo("new\ntoo");
         assertThat(Files.readAttributes(copy, "unix:uid,mode")).isEqualTo(Map.of("uid", 0, "mode", 042770));
         assertThat(node.homes().present()).containsExactly(OWNER);
+        assertThat(copy.resolveSibling(".restricted." + OWNER)).doesNotExist();
     }
 
     @Test
@@ -133,7 +136,7 @@ class FolderCopiesTest {
     }
 
     @Test
-    void a_backup_has_files_of_any_owner_and_mode_and_a_restore_keeps_the_newer_files_aside() throws Exception {
+    void a_backup_has_files_of_any_owner_and_a_restore_keeps_the_newer_files_aside() throws Exception {
         protect(n1);
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         assertThat(n1.homes().packInUse(OWNER, archive)).isEmpty();
@@ -152,7 +155,7 @@ class FolderCopiesTest {
         n2.replicas().restore(OWNER);
         Path recovered = n2.prepareFolder(LAB);
 
-        run(BEN, folder, "echo late >late; chmod 600 late");
+        run(BEN, folder, "echo late >late");
         n1.copies().hold(n1.copies().find(OWNER, StoredCopy.Kind.HOME), false);
         send(
                 n1.copies().all().getFirst(),
@@ -161,6 +164,76 @@ class FolderCopiesTest {
         assertThat(run(BEN, recovered, "find old -type f; cat old/late")).isEqualTo("old/late\nlate");
         assertMembersCanWork(n2);
         assertThat(new FolderStorage(n1.homesDirectory()).problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"backup", "replica", "returned"})
+    void a_copy_gives_members_no_new_rights_and_loses_nothing(String way) throws Exception {
+        protect(n1);
+        assertThat(run(ADA, folder, """
+                mkdir closed sticky
+                for f in private locked moved readable closed/file sticky/file; do echo $f >$f; done
+                chmod 600 private; chmod 0 locked; chmod 644 readable; chmod 700 closed; chmod +t sticky
+                chgrp $(id -g) moved
+                """)).isEmpty();
+        String rights = """
+                for f in private locked moved readable closed/file sub/plan; do
+                  test -r $f && echo read $f; test -w $f && echo write $f
+                done
+                rm -f sticky/file 2>/dev/null; ls sticky
+                """;
+        String before = run(BEN, folder, rights);
+        assertThat(before.lines()).containsExactly("read readable", "read sub/plan", "write sub/plan", "file");
+
+        Path copy = copyBy(way);
+
+        assertThat(run(BEN, copy, rights)).isEqualTo(before);
+        assertThat(run(BEN, copy, "touch new")).isEmpty();
+        for (String file : List.of("private", "locked", "moved", "closed/file"))
+            assertThat(copy.resolve(file)).hasContent(file);
+        assertThat(n2.prepareFolder(LAB).resolveSibling(".restricted." + OWNER))
+                .hasContent(
+                        Files.getAttribute(copy.resolve("private"), "unix:uid").toString());
+    }
+
+    private Path copyBy(String way) throws Exception {
+        switch (way) {
+            case "backup" -> {
+                ByteArrayOutputStream archive = new ByteArrayOutputStream();
+                assertThat(n1.homes().packInUse(OWNER, archive)).isEmpty();
+                n2.homes().unpack(OWNER, new ByteArrayInputStream(archive.toByteArray()));
+            }
+            case "replica" -> {
+                replicateTo(n2);
+                n2.replicas().restore(OWNER);
+            }
+            default -> {
+                Path other = n2.prepareFolder(LAB);
+                n1.copies().hold(n1.copies().find(OWNER, StoredCopy.Kind.HOME), false);
+                send(
+                        n1.copies().all().getFirst(),
+                        (from, to) -> n2.replicas().receiveIntoFolder(OWNER, "old", 1 << 30, from, to));
+                return other.resolve("old");
+            }
+        }
+        return n2.prepareFolder(LAB);
+    }
+
+    @Test
+    void a_deleted_folder_can_be_erased_with_its_replica_and_snapshots() throws Exception {
+        protect(n1);
+        replicateTo(n2);
+        replicateTo(n2);
+        for (ProcessLauncher node : List.of(n1, n2)) {
+            for (StoredCopy copy : node.copies().all()) node.copies().hold(copy, true);
+            for (StoredCopy copy : node.formerCopies().formerCopies())
+                node.formerCopies().erase(copy);
+            assertThat(node.copies().all()).isEmpty();
+            assertThat(new FolderStorage(node.homesDirectory()).problems()).isEmpty();
+        }
+        try (var left = Files.walk(root)) {
+            assertThat(left).noneMatch(file -> file.endsWith("plan"));
+        }
     }
 
     @Test
@@ -248,7 +321,7 @@ class FolderCopiesTest {
 
     @Test
     void private_files_count_toward_the_size() throws Exception {
-        run(ADA, folder, "head -c 1M /dev/urandom >sub/data");
+        run(ADA, folder, "head -c 1M /dev/urandom >sub/data; chmod 700 sub");
         assertThat(n1.measureFolder(LAB)).isBetween(1L << 20, 2L << 20);
     }
 }

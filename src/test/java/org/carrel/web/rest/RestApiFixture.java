@@ -266,6 +266,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                                         Optional.empty())),
                         folderContents,
                         archives,
+                        folder -> Set.of("data", "lab").contains(folder.name()),
                         audited::add,
                         () -> FakeAgent.NOW)
                 .routes());

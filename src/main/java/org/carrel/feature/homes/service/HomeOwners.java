@@ -18,7 +18,7 @@ record HomeOwners(Accounts accounts) {
     }
 
     Ownership of(Owner user, Optional<AccountId> labeled) {
-        if (!(user instanceof UserId name)) return Ownership.CURRENT;
+        if (!(user instanceof UserId name)) return accounts.isDeletedStorage(user) ? Ownership.GONE : Ownership.CURRENT;
         if (labeled.isEmpty()) return Ownership.TO_BE_UPDATED;
         AccountId account = labeled.get();
         boolean isCurrent = account.equals(accounts.idOf(name));
