@@ -23,9 +23,7 @@ import org.carrel.launch.process.SessionDirectory.FileOwner;
 final class FolderFiles {
     /// The modes of files in a copy, for chmod(1). The folder's own uid owns them and must be able to read them.
     /// The group never gains a right.
-    static final String MODES = "u+rX,o-rwx,ug-s";
-    /// The same modes for rsync(1), together with the setgid bit that `share` gives to directories.
-    static final String RSYNC_MODES = MODES + ",Dg+s";
+    private static final String MODES = "u+rX,o-rwx,ug-s";
 
     private static final String SET_MODES = "chmod -R " + MODES
             + " \"$1\" && chmod 770 \"$1\" && cd \"$1\" && exec find . -type d -execdir chmod g+s {} +";
@@ -41,7 +39,14 @@ final class FolderFiles {
 
     private FolderFiles() {}
 
-    /// Prepares a folder for a copy, in which every file will have the folder's group. The members would inherit the
+    /// Prepares a folder for a copy, and returns the modes of the copy's files, for chmod(1). A copy has no ACLs,
+    /// and tar and rsync apply one rule to all files. If an ACL keeps members out, the whole copy is closed.
+    static String prepareCopy(Path folder) throws IOException {
+        closeOtherGroups(folder);
+        return AccessAcls.anyRestricts(folder) ? MODES + ",g-rwx" : MODES;
+    }
+
+    /// In a copy, every file will have the folder's group. The members would inherit the
     /// rights of any other group, such as the private group of a file that was moved from a home.
     static void closeOtherGroups(Path folder) throws IOException {
         if (HomesDirectory.content(folder) != StoredCopy.Content.FILES) return;

@@ -268,8 +268,8 @@ record LocalHomeFiles(
     /// and with `O_NOFOLLOW`, so a link cannot lead it out of the folder.
     private UserProgram packer(Owner user, List<String> arguments, Consumer<String> errorLines) throws IOException {
         if (!directory.hasMembers(user)) return tar(user, arguments, errorLines);
-        FolderFiles.closeOtherGroups(filesOf(user));
-        List<String> command = new ArrayList<>(List.of("/bin/tar", "--numeric-owner", "--mode=" + FolderFiles.MODES));
+        String modes = FolderFiles.prepareCopy(filesOf(user));
+        List<String> command = new ArrayList<>(List.of("/bin/tar", "--numeric-owner", "--mode=" + modes));
         command.addAll(arguments);
         return UserProgram.start(OptionalInt.empty(), command, Map.of(), errorLines);
     }

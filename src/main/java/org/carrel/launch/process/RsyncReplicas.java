@@ -65,7 +65,7 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
 
     /// The configuration for a group folder. With numeric IDs, rsync loads no name service from the members' files.
     private static final String FOLDER_CONFIG =
-            DAEMON_CONFIG + "numeric ids = yes\noutgoing chmod = " + FolderFiles.RSYNC_MODES + "\n";
+            DAEMON_CONFIG + "numeric ids = yes\noutgoing chmod = %CARREL_MODES%,Dg+s\n";
 
     /// A script that runs the rsync client with its connection on standard input and output.
     private static final String RECEIVE_SCRIPT = """
@@ -141,13 +141,23 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
     /// Only root can read the files of all members of a group folder, so that daemon is confined to the folder instead.
     /// Where it cannot be confined, it has a member's rights, and reports the files that it cannot read.
     private UserProgram startDaemon(Path directory, Owner user) throws IOException {
-        if (homes.hasMembers(user)) FolderFiles.closeOtherGroups(directory);
+        String modes = homes.hasMembers(user) ? FolderFiles.prepareCopy(directory) : "";
         if (homes.hasMembers(user) && FolderFiles.canChroot())
             return UserProgram.start(
                     OptionalInt.empty(),
                     daemon(".rsyncd-confined.conf", FOLDER_CONFIG + "use chroot = yes\n"),
                     // The C library must not look for locales and time zones in the folder either.
-                    Map.of("CARREL_UID", "0", "CARREL_HOME", directory.toString(), "LC_ALL", "C", "TZ", "UTC0"));
+                    Map.of(
+                            "CARREL_UID",
+                            "0",
+                            "CARREL_HOME",
+                            directory.toString(),
+                            "CARREL_MODES",
+                            modes,
+                            "LC_ALL",
+                            "C",
+                            "TZ",
+                            "UTC0"));
         List<String> command = homes.hasMembers(user)
                 ? daemon(".rsyncd-folder.conf", FOLDER_CONFIG)
                 : daemon(".rsyncd.conf", DAEMON_CONFIG);
@@ -155,7 +165,13 @@ record RsyncReplicas(HomesDirectory homes, LocalHomeFiles.Owners owners) impleme
                 user,
                 directory,
                 command,
-                Map.of("CARREL_UID", Integer.toString(owners.of(user).uid()), "CARREL_HOME", directory.toString()));
+                Map.of(
+                        "CARREL_UID",
+                        Integer.toString(owners.of(user).uid()),
+                        "CARREL_HOME",
+                        directory.toString(),
+                        "CARREL_MODES",
+                        modes));
     }
 
     private List<String> daemon(String file, String config) throws IOException {

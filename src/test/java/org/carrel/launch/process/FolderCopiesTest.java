@@ -196,6 +196,26 @@ class FolderCopiesTest {
                         Files.getAttribute(copy.resolve("private"), "unix:uid").toString());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"backup", "replica", "returned"})
+    @Needs(Needs.Thing.PYTHON)
+    void a_file_that_an_acl_opens_to_one_member_stays_closed_to_the_others(String way) throws Exception {
+        protect(n1);
+        // This is `chmod 600 marks; setfacl -m u:1:r marks`.
+        assertThat(run(ADA, folder, """
+                echo secret >marks
+                python3 -c 'import os, struct
+                entries = (1, 6, -1, 2, 4, 1, 4, 0, -1, 16, 4, -1, 32, 0, -1)
+                os.setxattr("marks", "system.posix_acl_access", struct.pack("<i" + "hhi" * 5, 2, *entries))'
+                """)).isEmpty();
+
+        Path copy = copyBy(way);
+
+        assertThat(run(BEN, copy, "cat marks")).contains("denied");
+        assertThat(copy.resolve("marks")).hasContent("secret");
+        assertThat(n2.prepareFolder(LAB).resolveSibling(".restricted." + OWNER)).exists();
+    }
+
     private Path copyBy(String way) throws Exception {
         switch (way) {
             case "backup" -> {
