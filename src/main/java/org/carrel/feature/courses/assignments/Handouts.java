@@ -2,9 +2,12 @@ package org.carrel.feature.courses.assignments;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.Require;
 import org.carrel.domain.user.AccountId;
@@ -20,6 +23,8 @@ import org.carrel.feature.files.api.HomePath;
 final class Handouts implements AssignmentScheduler.Job {
 
     private static final Duration STUDENT_TIMEOUT = Duration.ofMinutes(2);
+    /// A home that is restored from an older backup keeps its version, so only a look into it shows a lost handout.
+    static final Duration RECHECK_INTERVAL = Duration.ofHours(6);
 
     private final AssignmentStore store;
     private final CourseRosters rosters;
@@ -28,10 +33,13 @@ final class Handouts implements AssignmentScheduler.Job {
     private final HomeInspector homes;
     private final AccountFiles files;
     private final RetrySchedule retries;
+    private final InstantSource time;
+    private final Map<String, Instant> nextRecheck = new ConcurrentHashMap<>();
 
     Handouts(CourseStorage storage, CourseFileSync sync, InstantSource time) {
         this.storage = storage;
         this.sync = sync;
+        this.time = time;
         store = storage.store();
         rosters = storage.rosters();
         homes = storage.homes();
@@ -83,7 +91,8 @@ final class Handouts implements AssignmentScheduler.Job {
     @Override
     public boolean isDue(Assignment assignment) {
         return !assignment.deleted()
-                && rosters.students(assignment.course()).stream().anyMatch(it -> isDue(assignment, it));
+                && (isRecheckDue(assignment)
+                        || rosters.students(assignment.course()).stream().anyMatch(it -> isDue(assignment, it)));
     }
 
     @Override
@@ -93,6 +102,29 @@ final class Handouts implements AssignmentScheduler.Job {
                     && isDue(assignment, student)
                     && rosters.isStudent(assignment.course(), student.account()))
                 handOut(assignment, student.account());
+        if (isRecheckDue(assignment)) recheck(assignment);
+    }
+
+    private boolean isRecheckDue(Assignment assignment) {
+        Instant now = time.instant();
+        return !assignment.isCollected()
+                && !now.isBefore(nextRecheck.computeIfAbsent(assignment.id(), _ -> now.plus(RECHECK_INTERVAL)));
+    }
+
+    /// Records nothing, because a student who deletes the marker must not get a receipt that blames a failure.
+    private void recheck(Assignment assignment) throws InterruptedException {
+        nextRecheck.remove(assignment.id());
+        for (CourseMember student : rosters.students(assignment.course()))
+            try {
+                if (store.deliveryOf(assignment, student.account()).isPresent()
+                        && isDelivered(assignment, student.account())
+                        && !homes.exists(
+                                student.account(), assignment.definition().handoutMarker(), FileSource.HOME))
+                    new TimeBudget(STUDENT_TIMEOUT).run(() -> deliver(assignment, student.account()));
+            } catch (IOException _) {
+                // The next recheck tries again.
+                if (Thread.interrupted()) throw new InterruptedException();
+            }
     }
 
     /// Returns whether the student's current home is known to have received the handout.

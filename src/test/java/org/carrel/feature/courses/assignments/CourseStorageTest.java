@@ -211,6 +211,20 @@ class CourseStorageTest extends AssignmentSteps {
     }
 
     @Test
+    void a_home_from_an_older_backup_gets_the_handout_again() throws Exception {
+        handOut();
+        post(path + "/deadline", new DeadlineRequest(course.clock.instant().plus(Duration.ofDays(7))));
+        files.stored.remove("s1" + folder + "task.R");
+        advance(Handouts.RECHECK_INTERVAL);
+        retry();
+        assertThat(files.stored.tailMap("s1")).as("what the student deleted").isEmpty();
+
+        files.move("s1/", "lost/");
+        advance(Handouts.RECHECK_INTERVAL);
+        assertThat(files.stored).containsKey("s1" + folder + "task.R");
+    }
+
+    @Test
     void a_move_does_not_bring_back_what_the_student_deleted() throws Exception {
         handOut();
         files.stored.remove("s1" + folder + "task.R");
