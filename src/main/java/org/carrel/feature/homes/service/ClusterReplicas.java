@@ -75,6 +75,11 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
     public Answer<LocatedReplica> restore(Owner user) throws InterruptedException {
         Listing listing = all(RESTORE_TIMEOUT);
         List<LocatedReplica> some = listing.kept().getOrDefault(user, List.of());
+        if (some.isEmpty()
+                && views.current().others().isEmpty()
+                && listing.silent().isEmpty())
+            return new Answer.Refused<>("no other server has a replica of the home directory of " + user
+                    + "; on a single server, restore its files from a snapshot or a backup");
         if (some.isEmpty())
             return new Answer.Refused<>("no reachable server has a replica of the home directory of " + user
                     + (listing.silent().isEmpty()
