@@ -82,9 +82,6 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
                     + "; on a single server, restore its files from a snapshot or a backup");
         if (some.isEmpty())
             return new Answer.Refused<>("no reachable server has a replica of the home directory of " + user
-                    + (listing.silent().isEmpty()
-                            ? ""
-                            : " (not responding: " + String.join(", ", listing.silent()) + ")")
                     + "; to create an empty home directory, run: carrel home move " + user + " NODE --without-files");
         LocatedReplica newest = some.getFirst();
         try {
