@@ -37,6 +37,7 @@ record DivergedCopyReceiver(
         if (!registry.owners()
                 .owns(user, copies.find(user, StoredCopy.Kind.HOME).label()))
             throw new IOException("the home directory of " + user + " still belongs to another account");
+        registry.owners().requireOwner(user, offer.label());
         NodeName origin = offer.label().transfer().map(Transfer::from).orElse(sender);
         Optional<String> folder = additions.add(
                 user, () -> files.receiveIntoFolder(user, folderName(origin, time.instant()), bytesPerSecond, in, out));

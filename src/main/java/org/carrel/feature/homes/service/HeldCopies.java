@@ -116,11 +116,7 @@ final class HeldCopies {
                 .add(
                         recipient,
                         () -> parts.copies()
-                                .returnToUser(
-                                        held,
-                                        recipient,
-                                        owners.current(recipient).orElseThrow(),
-                                        name));
+                                .returnToUser(held, recipient, owners.requireOwner(recipient, held.label()), name));
         failures.remove(recipient);
         log.info(
                 "moved files back into a home directory after they had"

@@ -1,5 +1,6 @@
 package org.carrel.feature.homes.service;
 
+import java.io.IOException;
 import java.util.Optional;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.home.HomeLabel;
@@ -15,6 +16,15 @@ record HomeOwners(Accounts accounts) {
     /// directory.
     Optional<AccountId> current(Owner user) {
         return accounts.ofHome(user);
+    }
+
+    /// Returns the account for the new label of files that go to `user`. The name may have passed to a newcomer since
+    /// the work was planned, and the newcomer's account on the label would defeat every later check.
+    /// @throws IOException if the files with this label no longer belong to the user
+    AccountId requireOwner(Owner user, HomeLabel label) throws IOException {
+        return current(user)
+                .filter(account -> owns(user, label) && current(user).equals(Optional.of(account)))
+                .orElseThrow(() -> new IOException("the files do not belong to the current account of " + user));
     }
 
     Ownership of(Owner user, Optional<AccountId> labeled) {

@@ -124,7 +124,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
         return switch (fate(copy).action()) {
             case KEEP -> false;
             case SET_ACCOUNT -> {
-                AccountId current = owners.current(user).orElseThrow();
+                AccountId current = owners.requireOwner(user, copy.label());
                 boolean isUnlabeled = copy.label().account().isEmpty();
                 yield relabel(
                         copy, copy.label().with(isUnlabeled ? ownersAtStart.getOrDefault(user, current) : current));

@@ -212,7 +212,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         Owner user = offer.user();
         Instant started = time.instant();
         HomeLabel label = offer.label()
-                .with(registry.owners().current(user).orElseThrow())
+                .with(registry.owners().requireOwner(user, offer.label()))
                 .with(new Transfer(sender, started, verifiedAt(user, started), ""));
         files.receive(user, label, bytesPerSecond, in, out);
         unverified.remove(user);

@@ -148,7 +148,7 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
         transfer(
                 home,
                 HomeLabel.NONE
-                        .with(registry.owners().current(user).orElseThrow())
+                        .with(registry.owners().requireOwner(user, home.label()))
                         .with(new HomeLabel.Transfer(registry.me(), now, verified, "")));
     }
 

@@ -223,7 +223,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
 
     /// Sends a set-aside directory to its owner's current home directory. Blocks until the files are stored there.
     void sendBack(StoredCopy held, Owner owner, NodeName home) throws IOException, InterruptedException {
-        AccountId account = homes.registry().owners().current(owner).orElseThrow();
+        AccountId account = homes.registry().owners().requireOwner(owner, held.label());
         sender.sendBack(held, owner, account, nodes.at(home).api(ReplicaService.class));
     }
 

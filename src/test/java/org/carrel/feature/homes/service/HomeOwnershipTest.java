@@ -2,6 +2,7 @@ package org.carrel.feature.homes.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.carrel.feature.homes.service.HomeClusterFixture.ADA;
 import static org.carrel.support.Needs.Thing.RSYNC;
 
@@ -89,6 +90,28 @@ class HomeOwnershipTest {
             assertThatThrownBy(() -> machine.launcher.awaitHome(ADA)).hasMessageContaining("files of another account");
         assertThat(holder.replica()).isEmpty();
         assertThat(holder.replicas.restore(ADA)).isInstanceOf(Answer.Refused.class);
+    }
+
+    /// After a partition, a node can learn the home's new location before it learns that the name has a new account.
+    @Test
+    void a_return_that_was_queued_before_the_removal_gives_the_newcomer_nothing() throws Exception {
+        n1.writeInSession("exam", "answers");
+        lab.syncNodes();
+        var copies = n1.launcher.copies();
+        copies.hold(copies.find(ADA, StoredCopy.Kind.HOME), false);
+        StoredCopy queued = copies.all().stream()
+                .filter(it -> it.kind() == StoredCopy.Kind.HELD)
+                .findFirst()
+                .orElseThrow();
+        lab.users.replace("ada");
+        Machine n2 = lab.node(2);
+        n2.writeInSession("hello", "new");
+        lab.syncNodes();
+
+        Throwable refusal = catchThrowable(() -> n1.replicator.sendBack(queued, ADA, n2.homes.me()));
+
+        assertThat(lab.filesOf(ADA)).containsExactly("hello=new");
+        assertThat(refusal).hasMessageContaining("do not belong");
     }
 
     /// A home without a label was written by an earlier version.
