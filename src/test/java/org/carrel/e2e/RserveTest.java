@@ -128,7 +128,8 @@ class RserveTest {
                 RawRserveClient second = connect(one)) {
             for (RawRserveClient each : List.of(first, second)) {
                 each.evalNumber("1");
-                each.send(RawRserveClient.EVAL, RawRserveClient.string("while (TRUE) {}"));
+                // A loop that spins would take both cores from the tests, because sessions have a large CPU share.
+                each.send(RawRserveClient.EVAL, RawRserveClient.string("repeat Sys.sleep(1)"));
             }
             RunningCarrel.await(
                     "the other gateway tells of both", () -> busy(two).size() == 2);
