@@ -12,9 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.Threads;
-import org.carrel.base.http.Feed;
-import org.carrel.cluster.view.View;
+import org.carrel.base.OnDemandLoop;
+import org.carrel.cluster.view.ViewFollower;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
@@ -37,15 +36,15 @@ final class WorkingCopyMonitor implements AlertSource, AutoCloseable {
             .clusterWide();
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
-    /// The interval while no session has a copy. A change to the sessions triggers an earlier check.
-    private static final Duration IDLE_INTERVAL = Duration.ofHours(1);
 
     private final AgentContext agentContext;
     private final Views views;
     private final AppCatalog catalog;
     private final AppFileListings listings;
     private final Map<AppId, Comparison> comparisons = new ConcurrentHashMap<>();
-    private final Thread thread;
+    private final OnDemandLoop checks = new OnDemandLoop("agent working copies", CHECK_INTERVAL, this::checkAll);
+    private volatile Map<AppId, SessionRecord> oldestByApp = Map.of();
+    private volatile Optional<ViewFollower> follower = Optional.empty();
 
     /// A comparison starts a process, so its result is kept while the session and the app's files stay the same.
     private record Comparison(SessionId session, List<String> listing, List<String> changed, Instant retryAt) {}
@@ -55,11 +54,13 @@ final class WorkingCopyMonitor implements AlertSource, AutoCloseable {
         this.views = views;
         this.catalog = catalog;
         this.listings = agentContext.newFileListings();
-        this.thread = Threads.unstarted("agent working copies", this::run);
     }
 
     void open() {
-        thread.start();
+        follower = Optional.of(ViewFollower.atMostEverySecond("agent copied sessions", views.followSessions(), _ -> {
+            oldestByApp = oldestCopies();
+            if (!oldestByApp.isEmpty()) checks.request();
+        }));
     }
 
     List<String> changedOriginals(AppId app) {
@@ -76,18 +77,13 @@ final class WorkingCopyMonitor implements AlertSource, AutoCloseable {
                 .toList();
     }
 
-    private void run() throws InterruptedException {
-        try (Feed<View> updates = views.followSessions()) {
-            Map<AppId, SessionRecord> oldest = oldestCopies();
-            while (!updates.ended()) {
-                if (updates.next(oldest.isEmpty() ? IDLE_INTERVAL : Duration.ZERO)
-                        .isPresent()) oldest = oldestCopies();
-                comparisons.keySet().retainAll(oldest.keySet());
-                listings.retain(oldest::containsKey);
-                oldest.forEach(this::check);
-                Thread.sleep(CHECK_INTERVAL);
-            }
-        }
+    /// @return whether any session has a copy
+    private boolean checkAll() {
+        Map<AppId, SessionRecord> sessions = oldestByApp;
+        comparisons.keySet().retainAll(sessions.keySet());
+        listings.retain(sessions::containsKey);
+        sessions.forEach(this::check);
+        return !sessions.isEmpty();
     }
 
     /// Leaves out published apps, because a published version never changes.
@@ -132,8 +128,8 @@ final class WorkingCopyMonitor implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-        Threads.join(thread, Duration.ofSeconds(5));
+        follower.ifPresent(ViewFollower::close);
+        checks.close();
         listings.close();
     }
 }
