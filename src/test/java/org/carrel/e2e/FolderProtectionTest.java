@@ -51,7 +51,7 @@ class FolderProtectionTest {
             String id = start("filler");
             run(id, "fallocate -l 30M work/large");
             assertThat(first.awaitState("admin", id, "ended").toString()).contains("group folder kept growing");
-            awaitAlert("folder.work has used");
+            awaitAlert("folder.work uses");
 
             deletedFoldersStayDeleted(cluster.nodes().getLast());
         }
