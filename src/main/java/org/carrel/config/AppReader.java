@@ -270,6 +270,7 @@ public final class AppReader {
                 .map(launching::withMemoryLimit)
                 .orElse(launching)
                 .with(hosting)
+                .with(resources.guarantees())
                 .withCpuLimit(resources.cpuLimit().orElse(0));
         Launching placed = engineOptions.map(limited::with).orElse(limited);
         Optional<App> app = kind.map(known -> new App(

@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.Resources;
 
 /// The resource reservations and limits that an app or one of its options sets: `cpu`, `memory`, `gpus`, `cpu-limit`
@@ -53,6 +54,10 @@ record ResourceReader(
                 cpuMillis.orElse(defaults.cpuMillis()),
                 memoryBytes.orElse(defaults.memoryBytes()),
                 gpus.orElse(defaults.gpus()));
+    }
+
+    Guarantees guarantees() {
+        return new Guarantees(cpuMillis.isPresent(), memoryBytes.isPresent());
     }
 
     private static int cpuLimit(String word) {

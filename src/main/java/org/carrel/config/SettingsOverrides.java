@@ -49,6 +49,7 @@ final class SettingsOverrides {
             "node.capacity.sessions",
             "node.capacity.starts",
             "node.engine",
+            "node.overcommit",
             "node.roles",
             "node.labels",
             "node.docker.socket",

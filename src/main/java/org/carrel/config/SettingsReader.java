@@ -97,7 +97,7 @@ public final class SettingsReader {
                 .filter(some -> !some.isEmpty())
                 .orElse(List.of(new Listen("127.0.0.1", 8080)));
         List<String> hosts = top.list("hosts", HostClaims::parseHost).orElse(List.of());
-        Settings.Node node = node(top.sectionOrEmpty("node"), base);
+        Settings.Node node = node(top.sectionOrEmpty("node"), base, defaults);
         if (!node.roles().contains(Role.GATEWAY))
             listen = listen.stream()
                     .map(own -> own.isLoopback() ? own : new Listen("127.0.0.1", own.port()))
@@ -226,12 +226,13 @@ public final class SettingsReader {
         return shared;
     }
 
-    private Settings.Node node(SectionReader node, Path base) {
+    private Settings.Node node(SectionReader node, Path base, Defaults defaults) {
         NodeName name = node.value("name", SettingsReader::nodeName).orElseGet(() -> new NodeName(machine.hostName()));
         SectionReader limits = node.sectionOrEmpty("capacity");
+        boolean overcommits = node.flag("overcommit", defaults.isAtLeast(Defaults.V0_11));
         Capacity capacity = EngineReader.select(node, schema.engines())
                 .map(engine -> engineCapacity(limits, engine.name()))
-                .orElseGet(() -> machineCapacity(limits));
+                .orElseGet(() -> machineCapacity(limits).withOvercommit(overcommits));
         limits.rejectUnknownKeys();
         Map<String, String> labels = LabelsReader.read(node, "labels");
         if (node.isPresentButEmpty("roles"))

@@ -11,7 +11,7 @@ import java.util.List;
 public enum Defaults {
     /// The defaults of all versions up to 0.10.
     V0_10("0.10"),
-    /// Turns on `sessions.private-ports`.
+    /// Turns on `node.overcommit`, `notify.webhook-alerts` and `sessions.private-ports`.
     V0_11("0.11");
 
     public static final Defaults LATEST = values()[values().length - 1];

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.user.Owner;
@@ -133,6 +134,10 @@ public record App(
 
     public Map<String, String> needs() {
         return where.needs();
+    }
+
+    public Guarantees guarantees() {
+        return launching.guarantees();
     }
 
     /// Returns the resource limits of one session. A limit is never lower than the reservation.

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.Resources;
 
 /// The app settings that change when a user selects an option, such as `size=large`. An empty value keeps the app's own
@@ -67,7 +68,8 @@ public record AppChanges(
 
     App applyTo(App app) {
         Resources before = app.demand();
-        Launching launching = app.launching();
+        Launching launching = app.launching()
+                .with(app.guarantees().plus(new Guarantees(cpuMillis.isPresent(), memoryBytes.isPresent())));
         if (cpuLimit.isPresent()) launching = launching.withCpuLimit(cpuLimit.get());
         if (memoryLimit.isPresent()) launching = launching.withMemoryLimit(memoryLimit.get());
         if (image.isPresent() && launching.container().isPresent())

@@ -3,6 +3,7 @@ package org.carrel.domain.app;
 import static org.carrel.domain.Require.require;
 
 import java.util.Optional;
+import org.carrel.domain.machine.Guarantees;
 
 /// The settings that control how an app's sessions are launched.
 /// @param start whether each session starts as a new process or is forked
@@ -23,7 +24,8 @@ public record Launching(
         int cpuLimit,
         Optional<Published> published,
         Hosting hosting,
-        Optional<EngineOptions> engine) {
+        Optional<EngineOptions> engine,
+        Guarantees guarantees) {
     public static final int MAX_SEATS = 1000;
     public static final Launching ORDINARY = new Launching(
             StartMode.ORDINARY,
@@ -34,7 +36,8 @@ public record Launching(
             0,
             Optional.empty(),
             Hosting.DEFAULT,
-            Optional.empty());
+            Optional.empty(),
+            Guarantees.ALL);
 
     public Launching {
         require(
@@ -44,40 +47,69 @@ public record Launching(
     }
 
     public Launching withStartMode(StartMode other) {
-        return new Launching(other, warm, seats, container, memoryLimit, cpuLimit, published, hosting, engine);
+        return new Launching(
+                other, warm, seats, container, memoryLimit, cpuLimit, published, hosting, engine, guarantees);
     }
 
     public Launching with(WarmSessionRules other) {
         return new Launching(
-                start, Optional.of(other), seats, container, memoryLimit, cpuLimit, published, hosting, engine);
+                start,
+                Optional.of(other),
+                seats,
+                container,
+                memoryLimit,
+                cpuLimit,
+                published,
+                hosting,
+                engine,
+                guarantees);
     }
 
     public Launching withSeats(int other) {
-        return new Launching(start, warm, other, container, memoryLimit, cpuLimit, published, hosting, engine);
+        return new Launching(
+                start, warm, other, container, memoryLimit, cpuLimit, published, hosting, engine, guarantees);
     }
 
     public Launching withContainer(Container other) {
-        return new Launching(start, warm, seats, Optional.of(other), memoryLimit, cpuLimit, published, hosting, engine);
+        return new Launching(
+                start, warm, seats, Optional.of(other), memoryLimit, cpuLimit, published, hosting, engine, guarantees);
     }
 
     public Launching withMemoryLimit(long other) {
-        return new Launching(start, warm, seats, container, Optional.of(other), cpuLimit, published, hosting, engine);
+        return new Launching(
+                start, warm, seats, container, Optional.of(other), cpuLimit, published, hosting, engine, guarantees);
     }
 
     public Launching withCpuLimit(int millis) {
-        return new Launching(start, warm, seats, container, memoryLimit, millis, published, hosting, engine);
+        return new Launching(
+                start, warm, seats, container, memoryLimit, millis, published, hosting, engine, guarantees);
     }
 
     public Launching withPublished(Published other) {
-        return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, Optional.of(other), hosting, engine);
+        return new Launching(
+                start, warm, seats, container, memoryLimit, cpuLimit, Optional.of(other), hosting, engine, guarantees);
     }
 
     public Launching with(Hosting other) {
-        return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, published, other, engine);
+        return new Launching(
+                start, warm, seats, container, memoryLimit, cpuLimit, published, other, engine, guarantees);
     }
 
     public Launching with(EngineOptions other) {
         return new Launching(
-                start, warm, seats, container, memoryLimit, cpuLimit, published, hosting, Optional.of(other));
+                start,
+                warm,
+                seats,
+                container,
+                memoryLimit,
+                cpuLimit,
+                published,
+                hosting,
+                Optional.of(other),
+                guarantees);
+    }
+
+    public Launching with(Guarantees other) {
+        return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, published, hosting, engine, other);
     }
 }

@@ -10,10 +10,16 @@ import java.util.Optional;
 /// @param starts the maximum number of sessions that start concurrently, at least 1. Further sessions are queued
 /// @param engine the engine that runs the node's sessions, if any. The engine allocates CPU, memory and GPUs, so the
 ///     node offers none and counts only sessions
-public record Capacity(Resources total, int sessions, int starts, Optional<String> engine) {
+/// @param overcommits the setting `node.overcommit`, which other nodes do not learn. Where the machine supports it,
+///     sessions are then admitted by their measured use, and idle sessions sleep
+public record Capacity(Resources total, int sessions, int starts, Optional<String> engine, boolean overcommits) {
     public Capacity {
         require(sessions >= 0, "the session limit cannot be negative");
         require(starts >= 1, "the limit on concurrent session starts must be at least 1");
+    }
+
+    public Capacity(Resources total, int sessions, int starts, Optional<String> engine) {
+        this(total, sessions, starts, engine, false);
     }
 
     public Capacity(Resources total, int sessions, int starts) {
@@ -25,7 +31,11 @@ public record Capacity(Resources total, int sessions, int starts, Optional<Strin
     }
 
     public Capacity withSessions(int other) {
-        return new Capacity(total, other, starts, engine);
+        return new Capacity(total, other, starts, engine, overcommits);
+    }
+
+    public Capacity withOvercommit(boolean isOn) {
+        return new Capacity(total, sessions, starts, engine, isOn);
     }
 
     /// Returns the part of a session's demand that counts against this capacity.

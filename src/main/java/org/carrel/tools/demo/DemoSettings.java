@@ -146,12 +146,14 @@ public record DemoSettings(Settings settings, String password) {
                 new Settings.Node(
                         new NodeName(node.name()),
                         new Capacity(
-                                // Divide the machine's resources among the nodes, but give each node at least one core.
-                                new Resources(
-                                        Math.max(1000, machine.cores() * 1000 / node.nodeCount()),
-                                        machine.memoryBytes() / 10 * 9 / node.nodeCount()),
-                                100,
-                                Math.max(1, machine.cores() / node.nodeCount()))),
+                                        // Divide the machine's resources among the nodes, but give each node at least
+                                        // one core.
+                                        new Resources(
+                                                Math.max(1000, machine.cores() * 1000 / node.nodeCount()),
+                                                machine.memoryBytes() / 10 * 9 / node.nodeCount()),
+                                        100,
+                                        Math.max(1, machine.cores() / node.nodeCount()))
+                                .withOvercommit(true)),
                 node.cluster(common.settings().resolve("key"), port - node.number() + 1),
                 new Settings.Storage(common.state().resolve("apps"), own.state(), own.run(), Optional.empty()),
                 new Settings.Sessions(SystemAccountMapping.NONE, Optional.empty(), SessionLogSettings.DEFAULT, true),
