@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.carrel.base.MachineMemory;
 
 /// The name and resources of a machine, on which defaults and percentages in the settings are based.
 /// @param hostName the machine's host name, converted to a valid node name
@@ -25,23 +26,11 @@ public record MachineSize(String hostName, long memoryBytes, int cores, int gpus
 
     /// Detects this machine's resources. A cgroup memory limit applies if it is lower than the installed memory.
     public static MachineSize detect() {
-        long memory = installedBytes();
-        for (String limit : new String[] {"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"}) {
-            String text = firstLine(Path.of(limit));
-            if (text.matches("\\d{1,18}")) memory = Math.min(memory, Math.max(1, Long.parseLong(text)));
-        }
         return new MachineSize(
                 firstLine(Path.of("/proc/sys/kernel/hostname")),
-                memory,
+                MachineMemory.CURRENT.usableBytes(),
                 Runtime.getRuntime().availableProcessors(),
                 NvidiaGpus.ofThisMachine().count());
-    }
-
-    private static long installedBytes() {
-        String[] fields = firstLine(Path.of("/proc/meminfo")).split("\\s+"); // Example: "MemTotal:  24680404 kB"
-        return fields.length > 1 && fields[1].matches("\\d{1,15}")
-                ? Long.parseLong(fields[1]) << 10
-                : Runtime.getRuntime().maxMemory();
     }
 
     private static String firstLine(Path file) {
