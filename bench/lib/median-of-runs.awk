@@ -2,7 +2,7 @@
 
 {
     runs++
-    if (value("strangers_percent") > 8 || value("shared_jdk")) spoilt = spoilt " " FILENAME
+    if (value("strangers_percent") > 8) spoilt = spoilt " " FILENAME
     rest = substr($0, index($0, "\"lines\":["))
     for (pieces = split(rest, piece, "}"); ++at < pieces; ) {
         $0 = piece[at]

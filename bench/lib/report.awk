@@ -20,14 +20,13 @@ function title(test) {
 
 function digits_of(test) { return test ~ /^(rps|base)/ ? 0 : test ~ /^(idle|heap|p99)/ ? 1 : 2 }
 
-function judge_one_node(   kb, i) {
+function judge_one_node(   kb) {
     judge("1 KiB requests, 64 connections, of nginx's CPU", ratio("http64", "nginx"), 0.90, "x", 0.70)
     judge("1 KiB requests, 16 connections, of nginx's CPU", ratio("http16", "nginx"), 0.90, "x", 0.70)
     judge("WebSocket echo, of nginx's CPU", ratio("ws", "nginx"), 0.90, "x", 0.80)
     judge("1 MiB, of HAProxy's CPU", ratio("1m", "haproxy"), 0.80, "x", 0.60)
     judge("p99 at 64 connections, of nginx's", ratio("p99", "nginx"), 1.00, "x", 0.90)
     if (ns["bare"]) judge("Shiny session ready, of the bare command's time", sprintf("%.2f", median("start:carrel", "ready") / median("start:bare", "ready")), 1.10, "x", 1.05)
-    for (i = 1; i <= idle_lines; i++) judge(idle[i, "line"], sprintf("%.2f", idle[i, "measured"]), idle[i, "limit"], "x", idle[i, "goal"])
     judge("HTTPS, of nginx's CPU", ratio("https", "nginx"), 1.00, "x", 0.80)
     judge("HTTP/2, of nginx's CPU", ratio("h2", "nginx"), 1.00, "x", 0.80)
     judge("WebSocket echo over TLS, of nginx's CPU", ratio("wss", "nginx"), 0.90, "x", 0.80)
@@ -43,11 +42,6 @@ function judge_two_hops() {
     judge("two hops, 1 MiB, of HAProxy's", ratio("1m", "haproxy"), 1.30, "x")
 }
 
-/"line":/ {
-    idle[++idle_lines, "line"] = text("line")
-    idle[idle_lines, "measured"] = value("measured"); idle[idle_lines, "limit"] = value("limit"); idle[idle_lines, "goal"] = value("goal")
-}
-/"shared_jdk":/ { shared_jdk = 1 }
 /"unspoken":/ { unspoken[text("unspoken")] = 1 }
 /"machine":/ { machine = $0 }
 /"disturbed":/ { disturbed++ }
@@ -111,7 +105,6 @@ END {
     if (disturbed) printf "\n%d measurements were repeated because other processes took more than 8 %% of the machine meanwhile.\n", disturbed
     share = measured_s ? 100 * strangers / (measured_s * cores) : 0
     if (share > 8) printf "\n**Not to be quoted**: other processes took %.0f %% of the machine while it was measured.\n", share
-    if (shared_jdk) print "\n**Not to be quoted**: the PSS of an idle node is too low, because other processes used the same JDK."
     sub(/}$/, "", machine)
-    printf "%s,\"disturbed\":%d,\"strangers_percent\":%.1f,\"shared_jdk\":%d,\"results\":{%s},\"lines\":[%s]}\n", machine, disturbed + 0, share, shared_jdk, results, verdicts > json
+    printf "%s,\"disturbed\":%d,\"strangers_percent\":%.1f,\"results\":{%s},\"lines\":[%s]}\n", machine, disturbed + 0, share, results, verdicts > json
 }

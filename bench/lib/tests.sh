@@ -173,13 +173,10 @@ run_start() {
     say "starts done"
 }
 
-# Takes over the verdicts of bench/idle, which must run before any other JVM starts.
 run_node() {
     set -- --only alone,cluster --starts 1
     [ "$install" = yes ] || set -- "$@" --no-install
-    "$root/bench/idle" "$@" >/dev/null || die "bench/idle failed"
-    grep -o '{"line":[^}]*}' "$out/idle.json" >>"$out/raw.jsonl" || die "$out/idle.json has no verdicts"
-    ! grep -q 'Not to be quoted' "$out/idle.md" || echo '{"shared_jdk":1}' >>"$out/raw.jsonl"
+    "$root/bench/idle" "$@" || die "bench/idle failed"
 }
 
 report() { # $1: another table than that of web apps

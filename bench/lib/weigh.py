@@ -1,8 +1,7 @@
 """Measures what idle programs cost, for bench/idle. A program is a process with all of its descendants.
 
   weigh.py work SECONDS PID...   prints % of a core and wake-ups a second, for each program and each thread name
-  weigh.py memory PID            prints the resident, proportional (PSS) and anonymous memory in MB
-  weigh.py sharers PID           prints the other processes that map the program's JVM, which lowers its PSS
+  weigh.py memory PID            prints the anonymous memory in MB, including what is in swap
 """
 import collections
 import contextlib
@@ -107,21 +106,8 @@ def memory(pids: list[int]) -> None:
     for pid in pids:
         with UNLESS_EXITED:
             text += (PROC / str(pid) / "smaps_rollup").read_text()
-    kib = (sum(map(int, re.findall(rf"^{what}: +(\d+) kB", text, re.M))) for what in ("Rss", "Pss", "Anonymous"))
-    print(*(f"{each / 1024:.1f}" for each in kib))
-
-
-def mapped_jvms(pid: int) -> set[bytes]:
-    """Returns the device and inode of each JVM library that the process maps."""
-    with UNLESS_EXITED, contextlib.suppress(PermissionError):
-        return set(re.findall(rb" (\w+:\w+ \d+) +/.*/libjvm\.so", (PROC / str(pid) / "maps").read_bytes()))
-    return set()
-
-
-def sharers(pid: int) -> None:
-    jvms = mapped_jvms(pid)
-    others = {int(path.name) for path in PROC.glob("[0-9]*")} - set(family(pid))
-    print(*sorted(other for other in others if jvms & mapped_jvms(other)))
+    kib = sum(map(int, re.findall(r"^(?:Anonymous|Swap): +(\d+) kB", text, re.M)))
+    print(f"{kib / 1024:.1f}")
 
 
 match sys.argv[1:]:
@@ -129,7 +115,5 @@ match sys.argv[1:]:
         work(float(seconds), [int(pid) for pid in pids])
     case ["memory", pid]:
         memory(family(int(pid)))
-    case ["sharers", pid]:
-        sharers(int(pid))
     case _:
         sys.exit(__doc__)

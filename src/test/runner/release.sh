@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Builds earlier releases, for the long scenarios and for bench/idle.
+# Builds earlier releases for the long scenarios.
 
 # Prints the directory that keeps downloads and builds for the next run. Session users must be able to read root's.
 cache_directory() { # $1: the checkout

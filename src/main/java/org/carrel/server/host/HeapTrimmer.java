@@ -1,8 +1,11 @@
 package org.carrel.server.host;
 
+import java.io.IOException;
 import java.time.Duration;
 import org.carrel.base.Cadence;
 import org.carrel.base.Threads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Returns unused memory to the machine, where sessions can use it (ADR 79).
 ///
@@ -16,6 +19,7 @@ public final class HeapTrimmer implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final int CHECKS_PER_MINUTE = 6;
     private static final int CHECKS_PER_HOUR = 360;
+    private static final Logger log = LoggerFactory.getLogger(HeapTrimmer.class);
 
     private final Thread watcher = Threads.unstarted("heap-trimmer", this::watch);
     private long usedAfterLastGc;
@@ -35,8 +39,7 @@ public final class HeapTrimmer implements AutoCloseable {
             boolean isHourly = checks % CHECKS_PER_HOUR == 0;
             if (young.adapt() || isHourly) collect();
             else collectIfGrown();
-            if (isHourly) NativeMemory.releaseProgramPages();
-            if (checks % CHECKS_PER_MINUTE == 0) NativeMemory.trim();
+            if (checks % CHECKS_PER_MINUTE == 0) trimNativeHeap();
         }
     }
 
@@ -48,6 +51,15 @@ public final class HeapTrimmer implements AutoCloseable {
     private void collect() {
         System.gc();
         usedAfterLastGc = used();
+    }
+
+    /// Releases memory that was freed but that `malloc` still holds. The JIT compilers leave several megabytes.
+    private static void trimNativeHeap() {
+        try {
+            CLibrary.call("malloc_trim", 0);
+        } catch (IOException notGlibc) {
+            log.debug("could not trim native memory cause=\"{}\"", notGlibc.toString());
+        }
     }
 
     private static long used() {
