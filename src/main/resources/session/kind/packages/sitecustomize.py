@@ -4,10 +4,15 @@ PYTHONPATH cannot do this. It would hide the user's packages, ignore .pth files,
 Python 2 loads this module too, so the types are in comments.
 """
 
+import gc
 import importlib
 import os
 import site
 import sys
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
 
 
 def take_site_directory(directory):  # type: (str) -> list[str]
@@ -122,6 +127,52 @@ def order_packages():  # type: () -> None
     sys.path.extend(last)
 
 
+def defer_import(name, function):  # type: (str, str) -> None
+    """Makes `from NAME import FUNCTION` free. The module is loaded by the first call, or by any other use."""
+    from importlib.util import find_spec
+
+    spec = None if name in sys.modules else find_spec(name)
+    if spec is None:
+        return
+    placeholder = type(sys)(name)
+
+    def load(attribute):  # type: (str) -> Any
+        if sys.modules.get(name) is placeholder:
+            del sys.modules[name]
+        return getattr(importlib.import_module(name), attribute)
+
+    # Python and `inspect` read these attributes without using the module.
+    vars(placeholder).update(__spec__=spec, __file__=spec.origin, __path__=spec.submodule_search_locations)
+    vars(placeholder).update({"__getattr__": load, function: lambda *args, **named: load(function)(*args, **named)})
+    sys.modules[name] = placeholder
+
+
+class SkipYarnConfiguration:
+    """JupyterLab asks yarn for its registry while it is imported, and for every page. Only a rebuild needs that."""
+
+    def find_spec(self, name, path, target=None):  # type: (str, Any, Any) -> None
+        """Python calls this before each import. It finds nothing, and only waits until the module is loaded."""
+        commands = sys.modules.get("jupyterlab.commands")
+        if getattr(getattr(commands, "_yarn_config", None), "__name__", "") != "_yarn_config":
+            return
+        original, app_directory = getattr(commands, "_yarn_config"), getattr(commands, "get_app_dir")
+
+        def read_if_needed(*args):  # type: (Any) -> Any
+            can_rebuild = "app-dir" in " ".join(sys.argv).replace("_", "-") or os.access(app_directory(), os.W_OK)
+            return original(*args) if can_rebuild else {"yarn config": {}, "npm config": {}}
+
+        setattr(commands, "_yarn_config", read_if_needed)
+
+
+def speed_up_jupyter_server():  # type: () -> None
+    """Jupyter reads its configuration after its imports, which is too late for this (docs/adr/0102)."""
+    # jsonschema imports this module, which takes half of the start to build parsers that Jupyter does not use.
+    defer_import("rfc3987_syntax", "is_valid_syntax")
+    sys.meta_path.insert(0, SkipYarnConfiguration())
+    # Imports create many objects and little garbage.
+    gc.set_threshold(50000)
+
+
 def import_hidden_module():  # type: () -> None
     """Python imports only the first sitecustomize, but the machine or the app may have one too."""
     sys.path.remove(os.path.dirname(__file__))
@@ -137,4 +188,6 @@ def import_hidden_module():  # type: () -> None
 
 if sys.version_info[0] >= 3:
     order_packages()
+if sys.version_info >= (3, 7) and os.environ.get("CARREL_JUPYTER_SERVER"):
+    speed_up_jupyter_server()
 import_hidden_module()

@@ -44,7 +44,9 @@ public final class JupyterDriver implements KindDriver {
     static final String CONFIGURATION = "jupyter_config.py";
 
     private static final String FUNCTIONS = String.join(
-            "", new TreeMap<>(BundledFiles.read("/session/kind/jupyter/", List.of("home.py", "terminal.py"))).values());
+            "",
+            new TreeMap<>(BundledFiles.read("/session/kind/jupyter/", List.of("home.py", "startup.py", "terminal.py")))
+                    .values());
     private static final String FIND_JUPYTER = "find-jupyter.sh";
     private static final Map<String, String> FIND_JUPYTER_FILES =
             BundledFiles.read("/session/kind/jupyter/", List.of(FIND_JUPYTER));
@@ -207,6 +209,9 @@ public final class JupyterDriver implements KindDriver {
                 setattr(server, 'notebook_dir' if classic else 'root_dir', root)
                 enter_directory(root, app_directory)
                 c.KernelManager.transport = 'ipc'
+                if not may_use_language_servers():
+                    c.LanguageServerManager.setdefault('autodetect', False)
+                warn_about_missing_bytecode()
                 prepare_kernel_environment()
                 create_r_libraries()
                 if classic:

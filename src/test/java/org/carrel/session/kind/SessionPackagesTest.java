@@ -61,6 +61,51 @@ class SessionPackagesTest {
 
     @Test
     @Needs(Needs.Thing.PYTHON)
+    void jupyterlab_runs_yarn_only_if_the_user_can_rebuild_it() throws Exception {
+        assertThat(run(PYTHON_PACKAGES + """
+    mkdir jupyterlab
+    touch jupyterlab/__init__.py jupyterlab/other.py
+    echo 'def _yarn_config(log): return "yarn"' >jupyterlab/commands.py
+    echo 'def get_app_dir(): return "lab"' >>jupyterlab/commands.py
+    code='from jupyterlab import commands, other; print(commands._yarn_config(None) == "yarn")'
+    python3 -c "$code"
+    mkdir lab
+    python3 -c "$code"
+    """, Map.of("CARREL_JUPYTER_SERVER", "1")))
+                .containsExactly("False", "True");
+    }
+
+    @Test
+    @Needs(Needs.Thing.PYTHON)
+    void only_the_jupyter_server_defers_the_slow_import() throws Exception {
+        assertThat(run(PYTHON_PACKAGES + """
+    echo 'print("loaded"); is_valid_syntax = max; origin = "app"' >"$shared/rfc3987_syntax.py"
+    code='from rfc3987_syntax import is_valid_syntax as check; print("started"); print(check(1, 2))'
+    python3 -c "$code" | xargs
+    export CARREL_JUPYTER_SERVER=1
+    python3 -c "$code" | xargs
+    origin python3 rfc3987_syntax | xargs
+    """, Map.of()))
+                .containsExactly("loaded started 2", "started loaded 2", "loaded app");
+    }
+
+    @Test
+    @Needs(Needs.Thing.JUPYTER)
+    void jupyter_looks_for_language_servers_only_if_an_extension_uses_them() throws Exception {
+        Path functions = Path.of("src/main/resources/session/kind/jupyter/startup.py");
+        assertThat(run("""
+    extension=$HOME/.local/share/jupyter/labextensions/@course/hints
+    mkdir -p "$extension"
+    for dependency in notebook lsp; do
+        printf '{"dependencies": {"@jupyterlab/%s": "4"}}' $dependency >"$extension/package.json"
+        { cat "$FUNCTIONS"; echo 'print(may_use_language_servers())'; } | python3
+    done
+    """, Map.of("FUNCTIONS", functions.toAbsolutePath().toString())))
+                .containsExactly("False", "True");
+    }
+
+    @Test
+    @Needs(Needs.Thing.PYTHON)
     void own_virtual_environments_and_other_versions_ignore_the_environment() throws Exception {
         assertThat(run(PYTHON_PACKAGES + """
     echo 'origin = "app"' >"$shared/tides.py"
