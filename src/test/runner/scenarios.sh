@@ -41,6 +41,16 @@ scenario_booted_service() {
 # Exhaust the memory of a session, of carrel.slice and of the whole machine on a booted Linux.
 scenario_booted_memory() { junit BootedMachineTest#the_kernels_counters_tell_which_memory_limit_was_reached; }
 
+# Page out processes and containers to a temporary swap file, and fill the cap on all sessions.
+scenario_swap() {
+    need_root
+    junit 'StarterLauncherTest#with_swap*'
+    junit 'DockerLauncherTest#with_swap*'
+}
+
+# Check sleep, the cap on all sessions and guarantees on a booted Linux with cgroup v2.
+scenario_booted_swap() { junit BootedMemoryTest; }
+
 # Move the homes to real NFS on a booted Linux, with the server's defaults, a late mount and a shutdown.
 scenario_booted_nfs() {
     need_nfs_server

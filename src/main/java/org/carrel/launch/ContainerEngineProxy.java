@@ -14,6 +14,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.carrel.base.http.client.HttpExchange;
 import org.carrel.domain.session.SessionId;
 
 /// A filtering proxy in front of the container engine. The engine itself executes any request as root. The proxy allows
@@ -48,6 +50,7 @@ public final class ContainerEngineProxy {
     private static final Pattern CREATE = Pattern.compile("POST /containers/create\\?name=(carrel-[a-z2-7]{16})");
     private static final Pattern LOGIN = Pattern.compile("(?i)X-Registry-Auth: [A-Za-z0-9+/=_-]{1,8000}");
 
+    private static final Duration INFO_TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_HEAD_BYTES = 16 * 1024;
     private static final int MAX_BODY_BYTES = 1024 * 1024;
 
@@ -71,23 +74,39 @@ public final class ContainerEngineProxy {
         return SocketChannel.open(UnixDomainSocketAddress.of(socket));
     }
 
+    /// Asks the engine how it creates cgroups. The proxy does not pass this request on, because the response reveals
+    /// much more.
+    /// @return `cgroupfs`, `systemd` or `none`
+    public static String cgroupDriver(Path socket) throws IOException {
+        try (HttpExchange info =
+                HttpExchange.send(open(socket), "GET", "/info", List.of(), new byte[0], INFO_TIMEOUT)) {
+            if (info.status() != 200) throw new IOException("the container engine responded with " + info.status());
+            return Mapper.JSON
+                    .readTree(info.body().readNBytes(MAX_BODY_BYTES))
+                    .path("CgroupDriver")
+                    .asText("none");
+        }
+    }
+
     /// Reads one request, forwards it to the container engine and relays the response. Responds with 403 if the
     /// request is not allowed, and with 503 if the engine is unreachable.
     /// @param engine the path of the engine's socket
     /// @param uids tests whether a uid is one that Carrel assigns to sessions
     /// @param isAllowedAccount tests whether a container's user is a personal system account that containers may
     ///     run as
+    /// @param cgroupParent the only parent cgroup that a container may request
     /// @param onActivity called whenever the engine sends data
     public static void forward(
             SocketChannel client,
             Path engine,
             IntPredicate uids,
             Predicate<ContainerSpec> isAllowedAccount,
+            String cgroupParent,
             Runnable onActivity)
             throws IOException {
         byte[] request;
         try {
-            request = readAndValidate(client, engine, uids, isAllowedAccount);
+            request = readAndValidate(client, engine, uids, isAllowedAccount, cgroupParent);
         } catch (IllegalArgumentException | JsonProcessingException refused) {
             respond(
                     client,
@@ -133,7 +152,11 @@ public final class ContainerEngineProxy {
     }
 
     private static byte[] readAndValidate(
-            SocketChannel client, Path engine, IntPredicate uids, Predicate<ContainerSpec> isAllowedAccount)
+            SocketChannel client,
+            Path engine,
+            IntPredicate uids,
+            Predicate<ContainerSpec> isAllowedAccount,
+            String cgroupParent)
             throws IOException {
         List<String> lines = readHead(client).lines().toList();
         String[] first = lines.getFirst().split(" ");
@@ -145,6 +168,9 @@ public final class ContainerEngineProxy {
             require(
                     ContainerSpec.name(spec.id()).equals(create.group(1)),
                     "the container name does not match the session ID");
+            require(
+                    spec.cgroupParent().isEmpty() || spec.cgroupParent().equals(cgroupParent),
+                    "the container's parent cgroup is not the cgroup of this node's sessions");
             if (!isAllowedAccount.test(spec)) {
                 require(
                         uids.test(spec.uid()),

@@ -42,6 +42,8 @@ public interface ContainerHost extends UserHomes {
     /// connection can create only containers that satisfy the rules of `ContainerSpec`.
     SocketChannel engine() throws IOException;
 
+    CgroupWriter cgroupWriter();
+
     /// Returns whether a container's processes include a terminal command; see `TerminalCommands`.
     /// @param pids the IDs of all of the container's processes, as the host sees them
     boolean runsTerminalCommand(List<Long> pids);

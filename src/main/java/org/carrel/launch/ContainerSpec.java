@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.carrel.domain.app.Container;
 import org.carrel.domain.machine.ResourceLimits;
@@ -30,6 +31,7 @@ import org.carrel.domain.session.SessionId;
 /// @param labels at most 32 labels, none with Carrel's reserved prefix
 /// @param gpus the names of the GPUs that the container may use
 /// @param skipsHealthCheck whether the image's `HEALTHCHECK` is turned off
+/// @param cgroupParent the cgroup of the node's cap, or an empty string for the engine's default
 public record ContainerSpec(
         SessionId id,
         String instanceDirectory,
@@ -46,7 +48,9 @@ public record ContainerSpec(
         ResourceLimits limits,
         Map<String, String> labels,
         List<String> gpus,
-        boolean skipsHealthCheck) {
+        boolean skipsHealthCheck,
+        String cgroupParent,
+        MemoryRules memoryRules) {
     public static final String SESSION_LABEL = "org.carrel.session";
     public static final String INSTANCE_LABEL = "org.carrel.boxes";
 
@@ -117,7 +121,9 @@ public record ContainerSpec(
                 limits,
                 labels,
                 gpus,
-                skipsHealthCheck);
+                skipsHealthCheck,
+                cgroupParent,
+                memoryRules);
     }
 
     /// Returns the name of the session's container. The engine rejects a second container with the same name.
@@ -144,7 +150,7 @@ public record ContainerSpec(
                 .put("Init", true)
                 .put("PidsLimit", MAX_PROCESSES)
                 // Make the OOM killer prefer this container, as it does all other sessions.
-                .put("OomScoreAdj", 500)
+                .put("OomScoreAdj", memoryRules.oomScore())
                 .put("IpcMode", "private")
                 // Use the host's uids even if the engine remaps them for other containers (`userns-remap`).
                 .put("UsernsMode", "host");
@@ -164,7 +170,11 @@ public record ContainerSpec(
         // `NanoCpus` is not used, because the engine rejects values above the machine's core count.
         if (limits.cpuMillis() > 0)
             host.put("CpuPeriod", QUOTA_PERIOD).put("CpuQuota", limits.cpuMillis() * (QUOTA_PERIOD / 1000L));
-        if (limits.memoryBytes() > 0) host.put("Memory", limits.memoryBytes()).put("MemorySwap", limits.memoryBytes());
+        if (limits.memoryBytes() > 0)
+            host.put("Memory", limits.memoryBytes()).put("MemorySwap", limits.memoryBytes() + memoryRules.swapBytes());
+        if (memoryRules.protectedBytes() > 0) host.put("MemoryReservation", memoryRules.protectedBytes());
+        memoryRules.swappiness().ifPresent(it -> host.put("MemorySwappiness", it));
+        if (!cgroupParent.isEmpty()) host.put("CgroupParent", cgroupParent);
         if (!gpus.isEmpty()) {
             ObjectNode request = host.putArray("DeviceRequests").addObject();
             request.set("DeviceIDs", texts(gpus));
@@ -223,7 +233,18 @@ public record ContainerSpec(
                         cpuShare(host), cpuMillis(host), host.path("Memory").asLong()),
                 labels,
                 texts(host.path("DeviceRequests").path(0).path("DeviceIDs")),
-                json.at("/Healthcheck/Test/0").asText().equals("NONE"));
+                json.at("/Healthcheck/Test/0").asText().equals("NONE"),
+                host.path("CgroupParent").asText(),
+                memoryRules(host));
+    }
+
+    private static MemoryRules memoryRules(JsonNode host) {
+        JsonNode swappiness = host.path("MemorySwappiness");
+        return new MemoryRules(
+                host.path("OomScoreAdj").asInt(),
+                host.path("MemorySwap").asLong() - host.path("Memory").asLong(),
+                host.path("MemoryReservation").asLong(),
+                swappiness.isInt() ? OptionalInt.of(swappiness.asInt()) : OptionalInt.empty());
     }
 
     private static int cpuShare(JsonNode host) {

@@ -17,7 +17,7 @@ import org.carrel.domain.session.Termination;
 ///
 /// Nothing in this interface assumes that a workload's process or files are on this machine. Operations that only some
 /// launchers support are capabilities: [LocalLauncher], [LocalProcesses], [StartupFiles], [UserHomes], [AppImages],
-/// [AttachedServer], [GuestSessions] and [ForkingServers].
+/// [AttachedServer], [GuestSessions], [MemoryAccounting], [MemoryControl] and [ForkingServers].
 public interface Launcher extends AutoCloseable {
     /// Returns the name that identifies this launcher in stored handles.
     String name();
@@ -96,7 +96,7 @@ public interface Launcher extends AutoCloseable {
     }
 
     /// @param cpuNanos the total CPU time since the workload started. The value never decreases.
-    /// @param pssBytes the memory usage, measured as proportional set size
+    /// @param pssBytes the memory usage, measured as proportional set size. Like the limit, it includes swap
     /// @param runsTerminalCommand see `TerminalCommands`
     record Usage(long cpuNanos, long pssBytes, int processes, boolean runsTerminalCommand) {
         public Usage(long cpuNanos, long pssBytes, int processes) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,9 @@ class ContainerSpecTest {
             new ResourceLimits(500, 2500, 1L << 30),
             Map.of(),
             List.of("GPU-1"),
-            true);
+            true,
+            "carrel-node1.slice",
+            new MemoryRules(900, 4096, 8192, OptionalInt.of(0)));
 
     @Test
     void the_container_specification_survives_a_json_round_trip() {

@@ -34,8 +34,9 @@ public record MemoryCounters(long kills, Level own, List<Level> enclosing) {
     /// @param earlier readings from before the kill, newest first
     public MemoryKill explainKill(List<MemoryCounters> earlier, Instant now) {
         for (MemoryCounters before : earlier) {
-            if (own.wasHitSince(before.own))
-                return new MemoryKill(now, kills, MemoryKill.Limit.SESSION, own.limitBytes);
+            // To count swap, Carrel lowers a limit for the moment of the kill (docs/adr/0098).
+            long limit = Math.max(own.limitBytes, before.own.limitBytes);
+            if (own.wasHitSince(before.own)) return new MemoryKill(now, kills, MemoryKill.Limit.SESSION, limit);
             Optional<Level> shared = enclosingHitSince(before);
             if (shared.isPresent()) return new MemoryKill(now, kills, MemoryKill.Limit.SHARED, shared.get().limitBytes);
         }

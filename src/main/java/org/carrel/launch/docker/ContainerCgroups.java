@@ -67,7 +67,7 @@ final class ContainerCgroups {
                 last.cgroup().enclosing());
     }
 
-    private Optional<Cgroup> find(SessionId id) throws IOException {
+    Optional<Cgroup> find(SessionId id) throws IOException {
         if (!cgroups.containsKey(id))
             inspect(id)
                     .flatMap(it -> Cgroup.ofProcess(

@@ -17,10 +17,13 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Container;
 import org.carrel.domain.app.Container.Volume;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.MemoryCounters;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.AppImages;
+import org.carrel.launch.Cgroup;
+import org.carrel.launch.CgroupMemory;
 import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ContainerSpec;
@@ -30,6 +33,8 @@ import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.MemoryAccounting;
+import org.carrel.launch.MemoryControl;
+import org.carrel.launch.MemoryRules;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
@@ -77,6 +82,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     private final DockerImages images;
     private final ContainerLogs logs;
     private final ContainerCgroups cgroups;
+    private final CgroupMemory memory;
     private final ImageUsers users;
     private Optional<HostPerl> perl = Optional.empty();
     private Map<SessionId, String> listed = Map.of();
@@ -92,6 +98,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         this.images = new DockerImages(engine, login);
         this.logs = new ContainerLogs(engine);
         this.cgroups = new ContainerCgroups(engine);
+        this.memory = new CgroupMemory(host.cgroupWriter(), true, DockerLauncher::id, it -> cgroups.find(id(it)));
         this.users = new ImageUsers(engine);
     }
 
@@ -220,6 +227,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                     + " has no default command, and the app's settings do not specify a command");
         Map<String, String> labels = new HashMap<>(container.labels());
         labels.putAll(spec.labels()); // The app must not override the labels that identify the session's user.
+        Optional<Cgroup> cap = prepareCap(spec);
         return new ContainerSpec(
                 spec.id(),
                 instanceDirectory(),
@@ -237,7 +245,17 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
                 spec.limits(),
                 labels,
                 spec.gpus(),
-                container.skipsHealthCheck());
+                container.skipsHealthCheck(),
+                cap.map(Cgroup::engineName).orElse(""),
+                cap.map(it -> MemoryRules.of(spec.limits(), it.isV1())).orElse(MemoryRules.DEFAULT));
+    }
+
+    private Optional<Cgroup> prepareCap(LaunchSpec spec) throws IOException {
+        if (!spec.limits().isCapped()) return Optional.empty();
+        Optional<Cgroup> cap = host.cgroupWriter().capGroup(true);
+        if (cap.isPresent())
+            host.cgroupWriter().prepareCap(spec.id(), spec.limits().capBytes());
+        return cap;
     }
 
     /// Logs a warning if a read-only volume contains nested mounts that the engine leaves writable. Normal file
@@ -463,13 +481,14 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     @Override
     public Usage usage(Handle handle) throws IOException {
         JsonNode stats = engine.get(containerPath(id(handle)) + "/stats?stream=false&one-shot=true");
-        JsonNode memory = stats.path("memory_stats");
-        JsonNode details = memory.path("stats");
+        JsonNode charged = stats.path("memory_stats");
+        JsonNode details = charged.path("stats");
         long files = details.path("total_inactive_file")
                 .asLong(details.path("inactive_file").asLong());
         return new Usage(
                 stats.path("cpu_stats").path("cpu_usage").path("total_usage").asLong(),
-                Math.max(0, memory.path("usage").asLong() - files),
+                Math.max(0, charged.path("usage").asLong() - files)
+                        + memory.memoryUse(handle).map(MemoryUse::swapBytes).orElse(0L),
                 stats.path("pids_stats").path("current").asInt(),
                 host.runsTerminalCommand(cgroups.pids(id(handle))));
     }
@@ -477,6 +496,11 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     @Override
     public MemoryCounters memoryCounters(Handle handle) throws IOException {
         return cgroups.counters(id(handle));
+    }
+
+    @Override
+    public void enforceMemoryLimit(Handle handle) throws IOException {
+        memory.enforceLimit(handle);
     }
 
     @Override
@@ -502,6 +526,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     /// Containers mount the homes of the host.
     @Override
     public <T> Optional<T> capability(Class<T> type) {
+        if (type == MemoryControl.class) return Optional.of(type.cast(memory));
         return type == UserHomes.class ? Optional.of(type.cast(host)) : LocalLauncher.super.capability(type);
     }
 }

@@ -12,6 +12,7 @@ import org.carrel.base.RandomBytes;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.ContainerSpec;
+import org.carrel.launch.MemoryRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +86,9 @@ final class ImageUsers {
                 ResourceLimits.NONE,
                 Map.of(),
                 List.of(),
-                false);
+                false,
+                "",
+                MemoryRules.DEFAULT);
         String container = "/containers/" + ContainerSpec.name(temporaryId);
         engine.request(
                 "POST", "/containers/create?name=" + ContainerSpec.name(temporaryId), Optional.of(unused.json()));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -14,6 +15,8 @@ import java.util.stream.Collectors;
 import org.carrel.base.file.MountPoints;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
+import org.carrel.launch.Cgroup;
+import org.carrel.launch.MemoryRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +39,7 @@ final class Cgroups {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(5);
     private static final List<String> CONTROLLERS = List.of("memory", "pids", "cpu");
+    private static final String V1_SWAP_LIMIT = "memory.memsw.limit_in_bytes";
     private static final int MAX_MOVED_PROCESSES = 10_000;
     /// Matches the path of a session's cgroup, whether Carrel or systemd created it.
     private static final Pattern SESSION_GROUP = Pattern.compile("/carrel[/-](\\w+)(?:\\.scope)?$");
@@ -57,12 +61,18 @@ final class Cgroups {
     private final boolean unified;
     private final Optional<SystemdScopes> scopes;
     private final List<Hierarchy> hierarchies;
+    private final Optional<MemoryCap> cap;
 
     private Cgroups(boolean unified, Optional<SystemdScopes> scopes, List<Hierarchy> hierarchies) {
+        this(unified, scopes, hierarchies, Optional.empty());
+    }
 
+    private Cgroups(
+            boolean unified, Optional<SystemdScopes> scopes, List<Hierarchy> hierarchies, Optional<MemoryCap> cap) {
         this.unified = unified;
         this.scopes = scopes;
         this.hierarchies = List.copyOf(hierarchies);
+        this.cap = cap;
     }
 
     /// Describes how a session's first process enters its control groups.
@@ -167,10 +177,8 @@ final class Cgroups {
             Path parentGroup = findParentGroup(mount, own);
             Path carrel = parentGroup.resolve("carrel");
             List<String> controllers = controllers(parentGroup);
-            String all = controllers.stream().map(name -> "+" + name).collect(Collectors.joining(" "));
             Files.createDirectories(carrel);
-            for (Path parent : List.of(parentGroup, carrel))
-                Files.writeString(parent.resolve("cgroup.subtree_control"), all);
+            for (Path parent : List.of(parentGroup, carrel)) enableControllers(parent, controllers);
             // Only the root has processes beside groups. Elsewhere, the sessions are one group among equals.
             if (isMachineRoot(parentGroup)) SessionsCpuWeight.raise(carrel.resolve("cpu.weight"), DEFAULT_V2_WEIGHT);
             return List.of(new Hierarchy("", carrel));
@@ -179,6 +187,11 @@ final class Cgroups {
                     + "); if Carrel runs in a container, set limits on that container");
             return List.of();
         }
+    }
+
+    static void enableControllers(Path parent, List<String> controllers) throws IOException {
+        String all = controllers.stream().map(name -> "+" + name).collect(Collectors.joining(" "));
+        Files.writeString(parent.resolve("cgroup.subtree_control"), all);
     }
 
     /// Returns the cgroup under which to create the sessions' cgroups. The search starts at Carrel's own cgroup and
@@ -216,7 +229,7 @@ final class Cgroups {
     }
 
     /// Returns those of `CONTROLLERS` that are available in the group.
-    private static List<String> controllers(Path group) throws IOException {
+    static List<String> controllers(Path group) throws IOException {
         List<String> here = List.of(
                 Files.readString(group.resolve("cgroup.controllers")).strip().split(" "));
         return CONTROLLERS.stream().filter(here::contains).toList();
@@ -255,16 +268,48 @@ final class Cgroups {
         return mount;
     }
 
+    /// Adds the cgroup for a node's cap. Its name is derived from the node's directory, because nodes may share a
+    /// machine.
+    Cgroups ofNode(Path directory) {
+        String name = "node" + HexFormat.of().toHexDigits(directory.toString().hashCode());
+        Optional<Path> group = scopes.map(systemd -> systemd.slice().resolve("carrel-" + name + ".slice"))
+                .or(() -> hierarchies.stream()
+                        .filter(Hierarchy::hasMemory)
+                        .findFirst()
+                        .map(it -> it.base().resolve(name)));
+        return new Cgroups(
+                unified, scopes, hierarchies, group.filter(_ -> limitsMemory()).map(it -> new MemoryCap(it, scopes)));
+    }
+
+    Optional<Cgroup> capGroup() {
+        return cap.map(MemoryCap::group);
+    }
+
+    /// See `MemoryCap.prepare`. A failure is only logged, and the next start tries again.
+    void prepareCap(SessionId id, long bytes) {
+        try {
+            if (cap.isPresent()) cap.get().prepare(id, bytes);
+        } catch (IOException e) {
+            log.warn("could not limit the memory of all sessions together session={} reason={}", id, e.toString());
+        }
+    }
+
     Enrollment create(SessionId id, ResourceLimits limits, Path home) throws IOException {
-        if (scopes.isPresent())
+        if (limits.isCapped()) prepareCap(id, limits.capBytes());
+        if (scopes.isPresent()) {
+            Path slice = capGroup()
+                    .filter(_ -> limits.isCapped())
+                    .map(Cgroup::directory)
+                    .orElse(scopes.get().slice());
+            List<String> unitsToKeep = ShutdownOrder.unitsToKeep(MountPoints.types(), home.toString());
             return new Enrollment(
-                    scopes.get()
-                            .commandPrefix(id, limits, ShutdownOrder.unitsToKeep(MountPoints.types(), home.toString())),
+                    scopes.get().commandPrefix(id, slice, limits, unitsToKeep),
                     SystemdScopes.TIMEOUT,
-                    List.of(scopes.get().group(id).resolve("cgroup.procs")));
+                    List.of(slice.resolve(SystemdScopes.name(id), "cgroup.procs")));
+        }
         List<Path> procsFiles = new ArrayList<>();
         for (Hierarchy hierarchy : hierarchies) {
-            Path group = hierarchy.base().resolve(id.value());
+            Path group = groupOf(id, hierarchy);
             try {
                 Files.createDirectories(group);
                 limit(hierarchy.controller(), group, limits);
@@ -280,7 +325,7 @@ final class Cgroups {
     }
 
     /// The unprivileged part of Carrel reads the memory counters, which a strict umask of root would prevent.
-    private static void allowEntering(Path group) throws IOException {
+    static void allowEntering(Path group) throws IOException {
         SessionDirectory.chmod(group, ((int) Files.getAttribute(group, "unix:mode") & 07777) | 0111);
     }
 
@@ -288,10 +333,12 @@ final class Cgroups {
         boolean memory = limits.memoryBytes() > 0;
         boolean share = limits.cpuShare() > 0;
         boolean quota = limits.cpuMillis() > 0;
+        MemoryRules rules = MemoryRules.of(limits, !unified);
         if (unified) {
+            set(group, "memory.low", rules.protectedBytes());
             if (memory) {
                 set(group, "memory.max", limits.memoryBytes());
-                set(group, "memory.swap.max", 0);
+                set(group, "memory.swap.max", rules.swapBytes());
             }
             set(group, "pids.max", MAX_PROCESSES);
             if (share) set(group, "cpu.weight", weight(limits));
@@ -300,8 +347,13 @@ final class Cgroups {
         }
         switch (controller) {
             case "memory" -> {
-                if (memory)
-                    Files.writeString(group.resolve("memory.limit_in_bytes"), Long.toString(limits.memoryBytes()));
+                if (rules.swappiness().isPresent())
+                    set(group, "memory.swappiness", rules.swappiness().getAsInt());
+                if (!memory) return;
+                Files.writeString(group.resolve("memory.limit_in_bytes"), Long.toString(limits.memoryBytes()));
+                set(group, V1_SWAP_LIMIT, limits.memoryBytes() + rules.swapBytes());
+                // If the kernel does not account for swap, swapped memory would escape the limit.
+                if (Files.notExists(group.resolve(V1_SWAP_LIMIT))) set(group, "memory.swappiness", 0);
             }
             case "pids" -> Files.writeString(group.resolve("pids.max"), Integer.toString(MAX_PROCESSES));
             default -> {
@@ -333,12 +385,7 @@ final class Cgroups {
 
     /// Moves a running process into its session's cgroups, if they exist.
     void addProcess(SessionLeader leader, long pid) {
-        List<Path> groups = unified
-                ? unifiedGroup(leader.id()).stream().toList()
-                : hierarchies.stream()
-                        .map(hierarchy -> hierarchy.base().resolve(leader.id().value()))
-                        .toList();
-        for (Path group : groups)
+        for (Path group : groupsOf(leader.id()))
             try {
                 if (Files.isDirectory(group)) Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
             } catch (IOException e) {
@@ -353,8 +400,10 @@ final class Cgroups {
     /// Kills all processes of a session at once, even if they are forking. If the session has no cgroup with a
     /// `cgroup.kill` file, nothing happens.
     void kill(SessionId id) {
-        Optional<Path> kill =
-                unifiedGroup(id).map(group -> group.resolve("cgroup.kill")).filter(Files::exists);
+        Optional<Path> kill = groupsOf(id).stream()
+                .map(group -> group.resolve("cgroup.kill"))
+                .filter(Files::exists)
+                .findFirst();
         try {
             if (kill.isPresent()) Files.writeString(kill.get(), "1");
         } catch (IOException e) {
@@ -362,20 +411,28 @@ final class Cgroups {
         }
     }
 
-    /// Returns the session's cgroup v2 group.
-    private Optional<Path> unifiedGroup(SessionId id) {
-        if (!unified) return Optional.empty();
-        return scopes.map(systemd -> systemd.group(id))
-                .or(() -> hierarchies.stream()
-                        .findFirst()
-                        .map(hierarchy -> hierarchy.base().resolve(id.value())));
+    /// Returns the session's cgroup in each hierarchy. The cgroups may not exist.
+    private List<Path> groupsOf(SessionId id) {
+        if (scopes.isEmpty())
+            return hierarchies.stream().map(it -> groupOf(id, it)).toList();
+        return List.of(cappedGroupOf(id).orElse(scopes.get().slice().resolve(SystemdScopes.name(id))));
+    }
+
+    private Path groupOf(SessionId id, Hierarchy hierarchy) {
+        return cappedGroupOf(id)
+                .filter(_ -> hierarchy.hasMemory())
+                .orElse(hierarchy.base().resolve(id.value()));
+    }
+
+    private Optional<Path> cappedGroupOf(SessionId id) {
+        return cap.map(it -> it.groupOf(id)).filter(Files::isDirectory);
     }
 
     /// Removes those of the session's cgroups that exist. A failure is only logged, and the caller may try again.
     void remove(SessionId id) {
         for (Hierarchy hierarchy : hierarchies)
             try {
-                removeOnceEmpty(hierarchy.base().resolve(id.value()));
+                removeOnceEmpty(groupOf(id, hierarchy));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 log.warn("could not remove the session's cgroup session={} reason=interrupted", id);
@@ -383,6 +440,7 @@ final class Cgroups {
             } catch (IOException e) {
                 log.warn("could not remove the session's cgroup session={} reason={}", id, e.toString());
             }
+        cap.ifPresent(MemoryCap::removeIfUnused);
     }
 
     /// Removes a cgroup, and retries while the cgroup is busy. A process that appears to have exited can still keep
@@ -401,9 +459,19 @@ final class Cgroups {
     }
 
     boolean limitsMemory() {
-        return scopes.isPresent()
-                || hierarchies.stream().anyMatch(h -> unified || h.controller().equals("memory"));
+        return scopes.map(SystemdScopes::group)
+                .or(() -> hierarchies.stream()
+                        .filter(Hierarchy::hasMemory)
+                        .findFirst()
+                        .map(Hierarchy::base))
+                .filter(group -> !unified || memoryControllerProblem(group).isEmpty())
+                .isPresent();
     }
 
-    private record Hierarchy(String controller, Path base) {}
+    /// @param controller empty for cgroup v2
+    private record Hierarchy(String controller, Path base) {
+        boolean hasMemory() {
+            return controller.isEmpty() || controller.equals("memory");
+        }
+    }
 }

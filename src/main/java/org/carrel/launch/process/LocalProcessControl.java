@@ -40,6 +40,7 @@ final class LocalProcessControl implements ProcessControl {
     private final FileOwner gateway;
     private final FileOwner self;
     private final Cgroups cgroups;
+    private final LocalCgroupWriter cgroupWriter;
     private final String boot;
     private final PasswdOverlay names;
     private final UserFileDeleter removal;
@@ -65,12 +66,13 @@ final class LocalProcessControl implements ProcessControl {
         this.apart = uids.isPresent();
         this.gateway = gateway;
         this.self = self;
-        this.cgroups = cgroups;
+        this.cgroups = cgroups.ofNode(directories.sessions());
+        this.cgroupWriter = new LocalCgroupWriter(directories, this.cgroups);
         this.boot = Proc.bootId();
         this.names = names;
         this.ports = uids.map(all -> new PrivatePorts(directories, all));
         this.removal = new UserFileDeleter(apart);
-        this.signals = new SessionSignals(boot, cgroups);
+        this.signals = new SessionSignals(boot, this.cgroups);
         this.usage = new SessionUsage(boot);
         this.rsessions = new RSessions(apart, self.uid(), boot);
         this.children = new ConnectionProcesses(directories, boot);
@@ -104,6 +106,11 @@ final class LocalProcessControl implements ProcessControl {
     @Override
     public boolean hasSeparateUids() {
         return apart;
+    }
+
+    @Override
+    public LocalCgroupWriter cgroupWriter() {
+        return cgroupWriter;
     }
 
     @Override
@@ -238,6 +245,7 @@ final class LocalProcessControl implements ProcessControl {
 
     @Override
     public void deleteAllButLog(SessionId id) throws IOException {
+        cgroups.remove(id);
         SessionDirectory sessionDirectory = SessionDirectory.of(directories, id);
         sessionDirectory.deleteAllButLog(sessionDirectory.uid().orElse(self.uid()), removal);
         ports.ifPresent(PrivatePorts::update);

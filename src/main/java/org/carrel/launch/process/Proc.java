@@ -101,12 +101,13 @@ final class Proc {
         });
     }
 
-    /// Returns the process's proportional set size (PSS). If the PSS is not readable, returns the resident set
-    /// size.
+    /// Returns the process's proportional set size (PSS), including its share of swap. If the PSS is not readable,
+    /// returns the resident set size.
     static long memoryBytes(long pid) {
-        long kilobytes = number(pid, "smaps_rollup", "Pss:")
+        String rollup = read(pid, "smaps_rollup").orElse("");
+        long kilobytes = number(rollup, "Pss:")
                 .orElseGet(() -> number(pid, "status", "VmRSS:").orElse(0));
-        return kilobytes * 1024;
+        return (kilobytes + number(rollup, "SwapPss:").orElse(0)) * 1024;
     }
 
     /// Returns the command line, truncated to `maxBytes` bytes. The list is empty if the process has no command
@@ -188,7 +189,10 @@ final class Proc {
     /// The search skips the first line. In the `status` file, that line contains a name that the process can choose
     /// freely. The kernel escapes line feeds in the name, so the name cannot fake another line.
     private static OptionalLong number(long pid, String file, String key) {
-        String text = read(pid, file).orElse("");
+        return number(read(pid, file).orElse(""), key);
+    }
+
+    private static OptionalLong number(String text, String key) {
         int line = text.indexOf("\n" + key);
         if (line < 0) return OptionalLong.empty();
         int from = line + 1 + key.length();

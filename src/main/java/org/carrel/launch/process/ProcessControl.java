@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.GroupFolder;
@@ -85,6 +86,8 @@ interface ProcessControl extends AutoCloseable {
             throws IOException, LaunchException, InterruptedException;
 
     UserFiles userFiles();
+
+    CgroupWriter cgroupWriter();
 
     /// Returns whether each user's processes have a separate uid.
     boolean hasSeparateUids();

@@ -24,6 +24,8 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.BackgroundWorkloads;
+import org.carrel.launch.CgroupMemory;
+import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.GroupFolder;
@@ -32,6 +34,7 @@ import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.MemoryAccounting;
+import org.carrel.launch.MemoryControl;
 import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.inside.TerminalCommands;
@@ -57,6 +60,7 @@ public final class ProcessLauncher
     private final String boot;
     private final ExitWatch exits;
     private final SessionCgroups cgroups;
+    private final CgroupMemory memory;
     private volatile Accounts accounts = Accounts.BY_NAME;
 
     private ProcessLauncher(Directories directories, ProcessControl processControl) throws IOException {
@@ -64,6 +68,11 @@ public final class ProcessLauncher
         this.processControl = processControl;
         this.boot = Proc.bootId();
         this.cgroups = new SessionCgroups(directories);
+        this.memory = new CgroupMemory(
+                processControl.cgroupWriter(),
+                false,
+                it -> SessionLeader.of(it).id(),
+                it -> cgroups.find(SessionLeader.of(it)));
         this.exits = new ExitWatch(boot, NativeCalls::openPidfd);
     }
 
@@ -399,6 +408,21 @@ public final class ProcessLauncher
     @Override
     public MemoryCounters memoryCounters(Handle handle) {
         return cgroups.counters(SessionLeader.of(handle));
+    }
+
+    @Override
+    public void enforceMemoryLimit(Handle handle) throws IOException {
+        memory.enforceLimit(handle);
+    }
+
+    @Override
+    public CgroupWriter cgroupWriter() {
+        return processControl.cgroupWriter();
+    }
+
+    @Override
+    public <T> Optional<T> capability(Class<T> type) {
+        return type == MemoryControl.class ? Optional.of(type.cast(memory)) : LocalLauncher.super.capability(type);
     }
 
     @Override

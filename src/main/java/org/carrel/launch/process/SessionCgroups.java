@@ -24,10 +24,13 @@ final class SessionCgroups {
         this.directories = directories;
     }
 
+    Optional<Cgroup> find(SessionLeader leader) {
+        return Optional.ofNullable(cgroups.computeIfAbsent(
+                leader.id(), id -> Cgroup.ofProcess(leader.pid(), id.value()).orElse(null)));
+    }
+
     MemoryCounters counters(SessionLeader leader) {
-        Cgroup cgroup = cgroups.computeIfAbsent(
-                leader.id(), id -> Cgroup.ofProcess(leader.pid(), id.value()).orElse(null));
-        return Optional.ofNullable(cgroup).flatMap(Cgroup::counters).orElseGet(() -> countersAtExit(leader.id()));
+        return find(leader).flatMap(Cgroup::counters).orElseGet(() -> countersAtExit(leader.id()));
     }
 
     void forget(SessionId id) {

@@ -17,18 +17,18 @@ final class Shim {
     /// file, joins the cgroups, sets limits and executes the command. It also raises the process's out-of-memory
     /// (OOM) score, which works without root.
     ///
-    /// The arguments are the exit status file, the colon-separated cgroup files and the command.
+    /// The arguments are the exit status file, the colon-separated cgroup files, the OOM score and the command.
     static final String SETUP_SCRIPT = """
             echo %s >&2
             exec 3>>"$1" || exit 97
             old=$IFS; IFS=:
             for group in $2; do { echo $$ >"$group"; } 2>/dev/null; done
             IFS=$old
-            { echo 500 >/proc/self/oom_score_adj; } 2>/dev/null
+            { echo "$3" >/proc/self/oom_score_adj; } 2>/dev/null
             umask 022
             ulimit -c 0 2>/dev/null
             ulimit -n 8192 2>/dev/null || ulimit -n "$(ulimit -H -n)" 2>/dev/null
-            shift 2
+            shift 3
             exec "$@"
             """.formatted(STARTED);
 
@@ -80,7 +80,7 @@ final class Shim {
             {
               while IFS=: read -r number controller path; do
                 case $controller:$path in
-                :*/carrel[/-]"$CARREL_SESSION"* | memory:*/carrel/"$CARREL_SESSION") group=/sys/fs/cgroup/$controller$path ;;
+                :*/carrel[/-]"$CARREL_SESSION"* | memory:*/carrel[/-]"$CARREL_SESSION") group=/sys/fs/cgroup/$controller$path ;;
                 esac
               done </proc/self/cgroup
               for file in memory.events memory.oom_control; do

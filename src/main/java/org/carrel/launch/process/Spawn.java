@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.carrel.launch.LaunchException;
+import org.carrel.launch.MemoryRules;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.process.SystemAccounts.Account;
 import org.slf4j.Logger;
@@ -149,6 +150,7 @@ record Spawn(
                 "carrel-start",
                 sessionDirectory.exit().toString(),
                 enrollment.procsFiles().stream().map(Path::toString).collect(Collectors.joining(":")),
+                Integer.toString(MemoryRules.oomScore(job.limits())),
                 "setsid");
     }
 

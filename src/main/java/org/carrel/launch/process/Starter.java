@@ -25,6 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import jdk.net.ExtendedSocketOptions;
 import org.carrel.domain.Require;
+import org.carrel.launch.Cgroup;
+import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
@@ -161,6 +163,7 @@ final class Starter implements AutoCloseable {
                         processControl.engineSocket(),
                         Uids::isInCarrelRange,
                         processControl::runsAsPersonalAccount,
+                        processControl.cgroupWriter().containerParent(),
                         watchdog::recordActivity);
                 return false;
             }
@@ -179,6 +182,7 @@ final class Starter implements AutoCloseable {
     private Response handle(Request request, SocketChannel client, InactivityWatchdog watchdog)
             throws IOException, LaunchException, InterruptedException {
         LocalUserFiles userFiles = processControl.userFiles();
+        CgroupWriter cgroups = processControl.cgroupWriter();
         return switch (request) {
             case Request.Start(var job) -> {
                 // Access the home before taking the lock, so that an unresponsive file system does not block other
@@ -189,6 +193,13 @@ final class Starter implements AutoCloseable {
             case Request.SendSignal(var signal, var to) -> done(() -> processControl.signal(to, signal));
             case Request.MarkReady(var identity) -> done(() -> processControl.onReady(identity));
             case Request.Measure(var identity) -> new Response.Measured(processControl.usage(identity));
+            case Request.FindCap(var isForContainers) ->
+                new Response.FoundCap(cgroups.capGroup(isForContainers)
+                        .map(it -> it.directory().toString())
+                        .orElse(""));
+            case Request.PrepareCap(var id, var capBytes) -> done(() -> cgroups.prepareCap(id, capBytes));
+            case Request.ChangeCgroup(var step, var id, var cgroup) ->
+                new Response.ChangedCgroup(cgroups.run(step, id, new Cgroup(Path.of(cgroup))));
             case Request.Scan() ->
                 new Response.Found(lock.<List<SessionLeader>, IOException>runScan(processControl::scan));
             case Request.Clean(var identity) -> done(() -> processControl.clean(identity));

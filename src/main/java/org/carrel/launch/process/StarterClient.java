@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.GroupFolder;
@@ -25,6 +26,7 @@ final class StarterClient implements ProcessControl {
     private final StarterConnection starter;
     private final SharedStarterConnection measurements;
     private final StarterUserFiles userFiles;
+    private final CgroupWriter cgroupWriter;
 
     StarterClient(Path socket) {
         this(socket, StarterState.alwaysAwake());
@@ -34,6 +36,7 @@ final class StarterClient implements ProcessControl {
         this.starter = new StarterConnection(socket, state);
         this.measurements = new SharedStarterConnection(starter, Duration.ofSeconds(1));
         this.userFiles = new StarterUserFiles(starter);
+        this.cgroupWriter = new StarterCgroupWriter(starter);
     }
 
     @Override
@@ -190,6 +193,11 @@ final class StarterClient implements ProcessControl {
     public long measureFolder(GroupFolder folder) throws IOException {
         return starter.ask(new Request.MeasureFolder(folder), Response.MeasuredFolder.class)
                 .bytes();
+    }
+
+    @Override
+    public CgroupWriter cgroupWriter() {
+        return cgroupWriter;
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.GroupFolder;
@@ -71,6 +72,14 @@ final class StarterMessages {
         record CheckFolder(FolderCheck check) implements Request {}
 
         record MeasureFolder(GroupFolder folder) implements Request {}
+
+        /// The response is `FoundCap`.
+        record FindCap(boolean isForContainers) implements Request {}
+
+        record PrepareCap(SessionId id, long capBytes) implements Request {}
+
+        /// The response is `ChangedCgroup`.
+        record ChangeCgroup(CgroupWriter.Step step, SessionId id, String cgroup) implements Request {}
 
         record Clean(SessionLeader identity) implements Request {}
 
@@ -189,6 +198,11 @@ final class StarterMessages {
 
     sealed interface Response {
         record Done() implements Response {}
+
+        /// @param path empty if sessions cannot be capped
+        record FoundCap(String path) implements Response {}
+
+        record ChangedCgroup(boolean isFinished) implements Response {}
 
         record PreparedFolder(String path) implements Response {}
 

@@ -26,6 +26,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.GroupFolder;
@@ -109,7 +110,10 @@ final class StarterWire {
         SLEEP,
         RUN_WORKSPACE_SCRIPT,
         CHECK_FOLDER,
-        MEASURE_FOLDER
+        MEASURE_FOLDER,
+        FIND_CAP,
+        PREPARE_CAP,
+        CHANGE_CGROUP
     }
 
     private enum ResponseType {
@@ -136,7 +140,9 @@ final class StarterWire {
         PREPARED_FOLDER,
         WORKSPACE_REPORT,
         CHECKED_FOLDER,
-        MEASURED_FOLDER
+        MEASURED_FOLDER,
+        FOUND_CAP,
+        CHANGED_CGROUP
     }
 
     // ---- Messages
@@ -190,6 +196,16 @@ final class StarterWire {
                     write(writeEnum(writeEnum(out, RequestType.SEND_SIGNAL), signal), to);
                 case Request.MarkReady(var identity) -> write(writeEnum(out, RequestType.MARK_READY), identity);
                 case Request.Measure(var identity) -> write(writeEnum(out, RequestType.MEASURE), identity);
+                case Request.FindCap(var isForContainers) ->
+                    writeEnum(out, RequestType.FIND_CAP).writeBoolean(isForContainers);
+                case Request.PrepareCap(var id, var capBytes) -> {
+                    write(writeEnum(out, RequestType.PREPARE_CAP), id.value());
+                    out.writeLong(capBytes);
+                }
+                case Request.ChangeCgroup(var step, var id, var cgroup) -> {
+                    write(writeEnum(writeEnum(out, RequestType.CHANGE_CGROUP), step), id.value());
+                    write(out, cgroup);
+                }
                 case Request.Scan() -> writeEnum(out, RequestType.SCAN);
                 case Request.Clean(var identity) -> write(writeEnum(out, RequestType.CLEAN), identity);
                 case Request.Forget(var id) -> write(writeEnum(out, RequestType.FORGET), id.value());
@@ -307,6 +323,10 @@ final class StarterWire {
             case SEND_SIGNAL -> new Request.SendSignal(readEnum(in, Signal.values()), identity(in));
             case MARK_READY -> new Request.MarkReady(identity(in));
             case MEASURE -> new Request.Measure(identity(in));
+            case FIND_CAP -> new Request.FindCap(readBoolean(in));
+            case PREPARE_CAP -> new Request.PrepareCap(new SessionId(text(in)), in.getLong());
+            case CHANGE_CGROUP ->
+                new Request.ChangeCgroup(readEnum(in, CgroupWriter.Step.values()), new SessionId(text(in)), text(in));
             case SCAN -> new Request.Scan();
             case CLEAN -> new Request.Clean(identity(in));
             case FORGET -> new Request.Forget(new SessionId(text(in)));
@@ -362,6 +382,9 @@ final class StarterWire {
         return bytes(out -> {
             switch (response) {
                 case Response.Done() -> writeEnum(out, ResponseType.DONE);
+                case Response.FoundCap(var path) -> write(writeEnum(out, ResponseType.FOUND_CAP), path);
+                case Response.ChangedCgroup(var isFinished) ->
+                    writeEnum(out, ResponseType.CHANGED_CGROUP).writeBoolean(isFinished);
                 case Response.PreparedFolder(var path) -> write(writeEnum(out, ResponseType.PREPARED_FOLDER), path);
                 case Response.CheckedFolder(var result) ->
                     writeEnum(writeEnum(out, ResponseType.CHECKED_FOLDER), result);
@@ -422,6 +445,8 @@ final class StarterWire {
     static Response readResponse(ByteBuffer bytes) throws IOException {
         return decodeFully(bytes, in -> switch (readEnum(in, ResponseType.values())) {
             case DONE -> new Response.Done();
+            case FOUND_CAP -> new Response.FoundCap(text(in));
+            case CHANGED_CGROUP -> new Response.ChangedCgroup(readBoolean(in));
             case PREPARED_FOLDER -> new Response.PreparedFolder(text(in));
             case CHECKED_FOLDER -> new Response.CheckedFolder(readEnum(in, FolderCheck.Result.values()));
             case MEASURED_FOLDER -> new Response.MeasuredFolder(in.getLong());
@@ -485,6 +510,8 @@ final class StarterWire {
         out.writeInt(job.limits().cpuShare());
         out.writeInt(job.limits().cpuMillis());
         out.writeLong(job.limits().memoryBytes());
+        out.writeLong(job.limits().capBytes());
+        out.writeLong(job.limits().guaranteedBytes());
         out.writeBoolean(job.ownNetwork());
         out.writeBoolean(job.keepsFiles());
         write(out, job.account().map(AccountId::value).orElse(""));
@@ -631,7 +658,7 @@ final class StarterWire {
                 map(in),
                 text(in),
                 map(in),
-                new ResourceLimits(in.getInt(), in.getInt(), in.getLong()),
+                new ResourceLimits(in.getInt(), in.getInt(), in.getLong(), in.getLong(), in.getLong()),
                 readBoolean(in),
                 readBoolean(in),
                 optionalText(in).map(AccountId::new),

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
+import org.carrel.launch.MemoryRules;
 
 /// Runs each session in its own transient systemd scope, outside Carrel's systemd service. Each session then has its
 /// own resource limits, and keeps running when the service stops. If the sessions' cgroups were inside the service,
@@ -61,18 +62,16 @@ record SystemdScopes(Path group, Optional<Path> user) {
     /// The property `Before` names a systemd target. When the machine shuts down, systemd stops Carrel, then that
     /// target, and then the sessions. Carrel therefore does not see the sessions die. Naming Carrel's service
     /// instead could cause a deadlock between a session that is starting and a service that is stopping.
+    /// @param slice the cgroup that contains the scope
     /// @param unitsToKeep the system units that a shutdown stops only after the session
-    List<String> commandPrefix(SessionId id, ResourceLimits limits, List<String> unitsToKeep) {
-        List<String> arguments = new ArrayList<>();
-        user.ifPresent(runtime -> arguments.addAll(List.of("/usr/bin/env", "XDG_RUNTIME_DIR=" + runtime)));
-        arguments.add(RUN);
-        if (user.isPresent()) arguments.add("--user");
+    List<String> commandPrefix(SessionId id, Path slice, ResourceLimits limits, List<String> unitsToKeep) {
+        List<String> arguments = command(RUN);
         arguments.addAll(List.of(
                 "--scope",
                 "--quiet",
                 "--collect",
                 "--no-ask-password",
-                "--slice=" + SLICE,
+                "--slice=" + slice.getFileName(),
                 "--unit=" + name(id),
                 "--description=Carrel session " + id,
                 "--property=Delegate=yes",
@@ -81,20 +80,37 @@ record SystemdScopes(Path group, Optional<Path> user) {
         // systemd-run removes one level of backslashes.
         if (user.isEmpty())
             for (String unit : unitsToKeep) arguments.add("--property=After=" + unit.replace("\\", "\\\\"));
+        MemoryRules rules = MemoryRules.of(limits, false);
+        if (rules.protectedBytes() > 0) arguments.add("--property=MemoryLow=" + rules.protectedBytes());
         if (limits.memoryBytes() > 0)
-            arguments.addAll(List.of("--property=MemoryMax=" + limits.memoryBytes(), "--property=MemorySwapMax=0"));
+            arguments.addAll(List.of(
+                    "--property=MemoryMax=" + limits.memoryBytes(), "--property=MemorySwapMax=" + rules.swapBytes()));
         if (limits.cpuShare() > 0) arguments.add("--property=CPUWeight=" + Cgroups.weight(limits));
         if (limits.cpuMillis() > 0) arguments.add("--property=CPUQuota=" + Math.ceilDiv(limits.cpuMillis(), 10) + "%");
         arguments.add("--");
         return List.copyOf(arguments);
     }
 
-    /// Returns the cgroup that contains the session's processes.
-    Path group(SessionId id) {
-        return group.resolve(SLICE).resolve(name(id));
+    /// Sets a slice's memory limit until the next boot. The slice does not have to exist yet.
+    void limitSlice(String slice, long bytes) throws IOException {
+        List<String> arguments = command("systemctl");
+        arguments.addAll(List.of("set-property", "--runtime", "--no-ask-password", slice, "MemoryMax=" + bytes));
+        int status = SystemCommands.complete(arguments, TIMEOUT, "limiting " + slice);
+        if (status != 0) throw new IOException("`systemctl set-property` failed with status " + status);
     }
 
-    private static String name(SessionId id) {
+    private List<String> command(String program) {
+        return new ArrayList<>(
+                user.map(runtime -> List.of("/usr/bin/env", "XDG_RUNTIME_DIR=" + runtime, program, "--user"))
+                        .orElse(List.of(program)));
+    }
+
+    /// Returns the cgroup that contains the sessions of all nodes.
+    Path slice() {
+        return group.resolve(SLICE);
+    }
+
+    static String name(SessionId id) {
         return "carrel-" + id + ".scope";
     }
 

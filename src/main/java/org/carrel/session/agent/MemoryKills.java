@@ -31,8 +31,9 @@ record MemoryKills(AgentContext agentContext) {
             runtime.memory()
                     .add(accounting.get().memoryCounters(handle.orElseThrow()), agentContext.now())
                     .ifPresent(kill -> record(id, kill));
+            accounting.get().enforceMemoryLimit(handle.orElseThrow());
         } catch (IOException e) {
-            log.debug("could not read memory counters session={} cause={}", id, e.toString());
+            log.debug("could not check memory counters session={} cause={}", id, e.toString());
         }
     }
 

@@ -42,6 +42,8 @@ import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
+import org.carrel.launch.MemoryControlChecks;
+import org.carrel.launch.MemoryRules;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
@@ -50,6 +52,7 @@ import org.carrel.support.Await;
 import org.carrel.support.Dockerd;
 import org.carrel.support.Needs;
 import org.carrel.support.RStudioServerDouble;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -122,6 +125,24 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
                 labels,
                 spec.gpus(),
                 Optional.empty());
+    }
+
+    @Test
+    @Needs(Needs.Thing.CGROUPS)
+    void the_cap_on_all_sessions_spares_a_session_within_its_guarantee() throws Exception {
+        new MemoryControlChecks(this).capSparesTheGuarantee();
+    }
+
+    @Test
+    @LongScenario("swap")
+    void with_swap_a_sleeper_keeps_its_data_and_its_limit() throws Exception {
+        new MemoryControlChecks(this).sleepKeepsTheDataAndTheLimit();
+    }
+
+    @Test
+    @LongScenario("swap")
+    void with_swap_the_cap_kills_nothing() throws Exception {
+        new MemoryControlChecks(this).capSwapsBeforeItKills();
     }
 
     @Test
@@ -336,6 +357,8 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"" + own + "\",\"Target\":\"/x\"}]"},
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"" + everybodys + "\",\"Target\":\"/x\"}]"},
             {"\"Mounts\":[]", "\"Mounts\":[{\"Source\":\"" + users + "\",\"Target\":\"/x\"}]"},
+            {"\"Init\":true", "\"CgroupParent\":\"/elsewhere\""},
+            {"\"OomScoreAdj\":500", "\"OomScoreAdj\":-1000"},
             {id.value(), newId().value()}
         }) {
             String body = contained(id).json().toString();
@@ -402,7 +425,9 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
                 ResourceLimits.NONE,
                 Map.of(),
                 List.of(),
-                false);
+                false,
+                "",
+                MemoryRules.DEFAULT);
     }
 
     @Test

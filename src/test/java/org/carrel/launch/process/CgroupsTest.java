@@ -69,6 +69,7 @@ class CgroupsTest {
         assumeTrue(Files.isDirectory(MOUNT.resolve("memory")), "this machine has cgroup v2");
         Path all = Files.createTempDirectory(groupOf(ProcessHandle.current().pid(), "memory"), "all");
         Files.writeString(all.resolve("memory.limit_in_bytes"), "32M");
+        Files.writeString(all.resolve("memory.swappiness"), "0");
         List<String> own = new ArrayList<>(Proc.cgroups(ProcessHandle.current().pid()));
         own.addFirst("1:memory:/" + MOUNT.resolve("memory").relativize(all));
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));

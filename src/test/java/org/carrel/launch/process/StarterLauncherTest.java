@@ -21,27 +21,32 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.Cgroup;
+import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.MemoryControlChecks;
 import org.carrel.launch.process.SessionDirectory.FileOwner;
 import org.carrel.support.HungDisk;
 import org.carrel.support.Needs;
+import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
 /// Runs the process launcher contract through the privileged starter.
 @Needs(Needs.Thing.ROOT)
 class StarterLauncherTest extends ProcessContract {
     private Starter starter;
+    private Cgroups cgroups = Cgroups.none();
 
     @Override
     ProcessLauncher open(Directories directories) throws Exception {
         if (starter != null) starter.close();
         Path state =
                 Files.createDirectories(directories.sessions().resolve("..").normalize());
-        LocalProcessControl processControl = LocalProcessControl.ofRoot(
-                directories, FileOwner.self(), new Uids(state.resolve("uids")), Cgroups.none());
+        LocalProcessControl processControl =
+                LocalProcessControl.ofRoot(directories, FileOwner.self(), new Uids(state.resolve("uids")), cgroups);
         starter = Starter.listen(processControl, socket().resolveSibling("starts.lock"), socket(), FileOwner.self());
         return ProcessLauncher.of(directories, new StarterClient(socket()));
     }
@@ -53,6 +58,45 @@ class StarterLauncherTest extends ProcessContract {
     @Override
     protected void closeMore() throws Exception {
         starter.close();
+    }
+
+    private MemoryControlChecks withCgroups() throws Exception {
+        launcher.close();
+        cgroups = Cgroups.ofThisMachine();
+        launcher = open(directories);
+        return new MemoryControlChecks(this);
+    }
+
+    @Test
+    @Needs(Needs.Thing.CGROUPS)
+    void changes_only_the_cgroup_of_the_named_session() throws Exception {
+        withCgroups();
+        SessionLeader ada = SessionLeader.of(launch(shell("sleep 60")));
+        SessionLeader ben = SessionLeader.of(launch(spec(BEN, "sleep", "60")));
+        Path bens = Cgroup.ofProcess(ben.pid(), ben.id().value()).orElseThrow().directory();
+        Path imitation = Files.createDirectory(temporary.resolve("carrel-" + ada.id()));
+        for (Path other : List.of(bens, imitation, Path.of("/sys/fs/cgroup/../../.." + imitation)))
+            assertThatThrownBy(
+                            () -> launcher.cgroupWriter().run(CgroupWriter.Step.PAGE_OUT, ada.id(), new Cgroup(other)))
+                    .hasMessageContaining("does not belong to session");
+    }
+
+    @Test
+    @Needs(Needs.Thing.CGROUPS)
+    void the_cap_on_all_sessions_spares_a_session_within_its_guarantee() throws Exception {
+        withCgroups().capSparesTheGuarantee();
+    }
+
+    @Test
+    @LongScenario("swap")
+    void with_swap_a_sleeper_keeps_its_data_and_its_limit() throws Exception {
+        withCgroups().sleepKeepsTheDataAndTheLimit();
+    }
+
+    @Test
+    @LongScenario("swap")
+    void with_swap_the_cap_kills_nothing() throws Exception {
+        withCgroups().capSwapsBeforeItKills();
     }
 
     /// Simulates a whole class of students starting at once, which must not overflow any queue.

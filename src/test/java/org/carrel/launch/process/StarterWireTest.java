@@ -24,6 +24,7 @@ import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers.Child;
 import org.carrel.launch.GroupFolder;
@@ -72,6 +73,10 @@ class StarterWireTest {
             new Request.PrepareFolder(new GroupFolder("lab", true)),
             new Request.CheckFolder(new FolderCheck(
                     new GroupFolder("lab", true), true, Optional.of(new AccountId("_data.folder.lab~0")))),
+            new Request.FindCap(true),
+            new Request.PrepareCap(new SessionId("k7m2p4q6r3s5t5v6"), 1L << 33),
+            new Request.ChangeCgroup(
+                    CgroupWriter.Step.ENFORCE_LIMIT, new SessionId("k7m2p4q6r3s5t5v6"), "/sys/fs/cgroup/a"),
             new Request.MeasureFolder(new GroupFolder("lab", true)),
             new Request.Clean(IDENTITY),
             new Request.Forget(ID),
@@ -116,6 +121,8 @@ class StarterWireTest {
     static final List<Response> RESPONSES = List.of(
             new Response.Done(),
             new Response.CheckedFolder(FolderCheck.Result.PROTECTED),
+            new Response.FoundCap("/sys/fs/cgroup/a"),
+            new Response.ChangedCgroup(true),
             new Response.MeasuredFolder(5),
             new Response.PreparedFolder("/homes/.folders/lab"),
             new Response.Started(IDENTITY),
