@@ -17,6 +17,7 @@ import org.carrel.cluster.rpc.NodeMessages.PollJson;
 import org.carrel.cluster.rpc.NodeMessages.QueueJson;
 import org.carrel.cluster.rpc.NodeMessages.Rules;
 import org.carrel.cluster.rpc.NodeMessages.SessionJson;
+import org.carrel.cluster.rpc.NodeMessages.SleepJson;
 import org.carrel.cluster.rpc.NodeMessages.WorkloadJson;
 import org.carrel.cluster.rpc.NodeMessages.WorkspaceJson;
 import org.carrel.domain.app.AppId;
@@ -40,6 +41,7 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.session.Workspace;
 import org.carrel.domain.sharing.Sharing;
@@ -98,7 +100,10 @@ public final class NodeMessageCodec {
                 session.publishedApp().orElse(null),
                 session.release().orElse(null),
                 session.state().queue().map(NodeMessageCodec::toJson).orElse(null),
-                session.memoryKill().map(NodeMessageCodec::toJson).orElse(null));
+                session.memoryKill().map(NodeMessageCodec::toJson).orElse(null),
+                session.sleep()
+                        .map(it -> new SleepJson(it.since(), it.swapBytes(), it.isExpendable()))
+                        .orElse(null));
     }
 
     private static MemoryKillJson toJson(MemoryKill kill) {
@@ -140,7 +145,8 @@ public final class NodeMessageCodec {
                 Optional.ofNullable(json.account()).map(AccountId::new),
                 Optional.ofNullable(json.publishedApp()),
                 Optional.ofNullable(json.release()),
-                Optional.ofNullable(json.memoryKill()).flatMap(NodeMessageCodec::memoryKill));
+                Optional.ofNullable(json.memoryKill()).flatMap(NodeMessageCodec::memoryKill),
+                Optional.ofNullable(json.sleep()).map(it -> new Sleep(it.since(), it.swapBytes(), it.expendable())));
     }
 
     /// Decodes the sharing state. If a newer node sends a state that this version does not understand, the session

@@ -246,7 +246,10 @@ public final class NodeMessages {
             @Nullable String publishedApp,
             @Nullable String release,
             @Nullable QueueJson queue,
-            @Nullable MemoryKillJson memoryKill) {}
+            @Nullable MemoryKillJson memoryKill,
+            @Nullable SleepJson sleep) {}
+
+    record SleepJson(Instant since, long swapBytes, boolean expendable) {}
 
     record MemoryKillJson(Instant at, long count, String limit, long limitBytes) {}
 

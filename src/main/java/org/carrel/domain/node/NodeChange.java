@@ -82,6 +82,8 @@ final class NodeChange {
                         .ifPresent(
                                 session -> sessions.share(id, session.sharing().withPresent(participants)));
             case NodeEvent.OutOfMemory(var id, var kill) -> sessions.recordMemoryKill(id, kill);
+            case NodeEvent.Asleep(var id, var sleep) -> sessions.recordSleep(id, Optional.of(sleep));
+            case NodeEvent.Awake(var id) -> sessions.recordSleep(id, Optional.empty());
             case NodeEvent.GuestsMeasured(var guests) -> sessions.guests(guests);
             case NodeEvent.Drain(var on) -> draining = on;
             case NodeEvent.Tick() -> {}

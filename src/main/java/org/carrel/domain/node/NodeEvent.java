@@ -11,6 +11,7 @@ import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.AccountId;
@@ -149,6 +150,12 @@ public sealed interface NodeEvent {
 
     /// Reports that the kernel has killed one of a session's processes.
     record OutOfMemory(SessionId id, MemoryKill kill) implements NodeEvent {}
+
+    /// Reports that a session has fallen asleep, or that the details of its sleep have changed.
+    record Asleep(SessionId id, Sleep sleep) implements NodeEvent {}
+
+    /// Reports that a sleeping session is in use again. A session wakes even if the node is full or draining.
+    record Awake(SessionId id) implements NodeEvent {}
 
     /// Starts or stops draining the node.
     record Drain(boolean on) implements NodeEvent {}

@@ -21,6 +21,7 @@ import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner.Role;
 
@@ -103,6 +104,10 @@ public final class NodeState {
                     seat,
                     slotReleased,
                     disconnected);
+        }
+
+        Entry withSleep(Optional<Sleep> sleep) {
+            return new Entry(session.withSleep(sleep), startTimeout, app, pendingEnd, seat, slotReleased, disconnected);
         }
 
         Entry withSlotReleased(boolean isReleased) {

@@ -29,6 +29,7 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner.Role;
@@ -453,6 +454,11 @@ final class SessionTransitions {
     void recordMemoryKill(SessionId id, MemoryKill kill) {
         Entry entry = entries.get(id);
         if (entry != null) put(entry.with(kill));
+    }
+
+    void recordSleep(SessionId id, Optional<Sleep> sleep) {
+        Entry entry = entries.get(id);
+        if (entry != null && entry.state() instanceof Ready && !entry.isSeat()) put(entry.withSleep(sleep));
     }
 
     void put(Entry entry) {

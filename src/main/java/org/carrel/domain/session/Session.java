@@ -27,6 +27,7 @@ import org.carrel.domain.user.Owner;
 ///     never its GUID
 /// @param release the release of the published app. Empty if an earlier Carrel version started the session
 /// @param memoryKill the latest kill of one of the session's processes for lack of memory
+/// @param sleep present while the session is asleep, and if it was stopped in its sleep
 public record Session(
         SessionId id,
         SessionKey key,
@@ -41,12 +42,13 @@ public record Session(
         Optional<AccountId> account,
         Optional<String> publishedApp,
         Optional<String> release,
-        Optional<MemoryKill> memoryKill) {
+        Optional<MemoryKill> memoryKill,
+        Optional<Sleep> sleep) {
     public Session {
         gpus = List.copyOf(gpus);
     }
 
-    /// Creates a session that has not run out of memory.
+    /// Creates a session that is awake and has not run out of memory.
     public Session(
             SessionId id,
             SessionKey key,
@@ -75,6 +77,7 @@ public record Session(
                 account,
                 publishedApp,
                 release,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -142,7 +145,8 @@ public record Session(
                 Optional.empty(),
                 publishedApp,
                 release,
-                memoryKill);
+                memoryKill,
+                sleep);
     }
 
     public Session withState(SessionState next) {
@@ -160,7 +164,8 @@ public record Session(
                 account,
                 publishedApp,
                 release,
-                memoryKill);
+                memoryKill,
+                sleep);
     }
 
     public Session withSharing(Sharing next) {
@@ -178,7 +183,8 @@ public record Session(
                 account,
                 publishedApp,
                 release,
-                memoryKill);
+                memoryKill,
+                sleep);
     }
 
     public Session withGpus(List<String> others) {
@@ -196,12 +202,55 @@ public record Session(
                 account,
                 publishedApp,
                 release,
-                memoryKill);
+                memoryKill,
+                sleep);
     }
 
     public Session withMemoryKill(Optional<MemoryKill> kill) {
         return new Session(
-                id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, publishedApp, release, kill);
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                state,
+                sharing,
+                chosen,
+                gpus,
+                account,
+                publishedApp,
+                release,
+                kill,
+                sleep);
+    }
+
+    public Session withSleep(Optional<Sleep> next) {
+        return new Session(
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                state,
+                sharing,
+                chosen,
+                gpus,
+                account,
+                publishedApp,
+                release,
+                memoryKill,
+                next);
+    }
+
+    public boolean isAsleep() {
+        return sleep.isPresent() && state instanceof SessionState.Ready;
+    }
+
+    /// See `Sleep.isExpendable`.
+    public boolean isExpendable() {
+        return isAsleep() && sleep.orElseThrow().isExpendable();
     }
 
     /// Records the owner's account, unless the session already has one.
@@ -221,7 +270,8 @@ public record Session(
                 owner,
                 publishedApp,
                 release,
-                memoryKill);
+                memoryKill,
+                sleep);
     }
 
     /// Records which published app the session runs, if any.
@@ -229,6 +279,20 @@ public record Session(
         Optional<String> guid = app.launching().published().map(Published::guid);
         Optional<String> name = app.launching().published().map(Published::release);
         return new Session(
-                id, key, kind, demand, node, since, state, sharing, chosen, gpus, account, guid, name, memoryKill);
+                id,
+                key,
+                kind,
+                demand,
+                node,
+                since,
+                state,
+                sharing,
+                chosen,
+                gpus,
+                account,
+                guid,
+                name,
+                memoryKill,
+                sleep);
     }
 }
