@@ -72,6 +72,7 @@ public final class AppReader {
             "idle",
             "idle-warning",
             "terminal-idle",
+            "sleep",
             "max-life",
             "sessions",
             "per-user",
@@ -459,8 +460,8 @@ public final class AppReader {
         if (service)
             section.forbid(
                     section.has("port")
-                            ? List.of("idle-warning", "terminal-idle")
-                            : List.of("idle", "idle-warning", "terminal-idle", "max-life"),
+                            ? List.of("idle-warning", "terminal-idle", "sleep")
+                            : List.of("idle", "idle-warning", "terminal-idle", "sleep", "max-life"),
                     "cannot be used for a service, because services have no idle timeout or maximum lifetime");
         if (service)
             section.forbid(
@@ -536,7 +537,8 @@ public final class AppReader {
                 warning,
                 section.durationOrNever("max-life", Optional.empty()),
                 !section.has("idle"),
-                section.durationOrNever("terminal-idle", IdlePolicy.DEFAULT_TERMINAL_IDLE));
+                section.durationOrNever("terminal-idle", IdlePolicy.DEFAULT_TERMINAL_IDLE),
+                section.durationOrNever("sleep", IdlePolicy.DEFAULT_SLEEP_AFTER));
     }
 
     private static Function<String, Optional<Duration>> betweenOrNever(Duration min, Duration max) {

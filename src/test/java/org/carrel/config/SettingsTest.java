@@ -308,6 +308,7 @@ class SettingsTest {
                     idle: 1h
                     idle-warning: 10m
                     terminal-idle: 3h
+                    sleep: 3m
                     max-life: 2d
                     start-timeout: 90s
                     resume-window: 90s
@@ -493,7 +494,8 @@ class SettingsTest {
                                                                 Duration.ofMinutes(10),
                                                                 Optional.of(Duration.ofDays(2)),
                                                                 false,
-                                                                Optional.of(Duration.ofHours(3))),
+                                                                Optional.of(Duration.ofHours(3)),
+                                                                Optional.of(Duration.ofMinutes(3))),
                                                         Duration.ofSeconds(90),
                                                         Optional.of(Duration.ofSeconds(90)),
                                                         new App.Where(Map.of("gpu", "a100"), Optional.of(true)),

@@ -40,6 +40,10 @@ public final class IdleDecision {
         return working || cpuPercent >= COMPUTING_PERCENT;
     }
 
+    public static Duration idleTime(ActivitySignals useSignals) {
+        return shortest(useSignals.sinceInput(), useSignals.sinceBusy(), useSignals.age());
+    }
+
     /// @param now the current time, which is used only to convert the remaining time into an instant
     public static IdleVerdict decide(IdlePolicy policy, ActivitySignals useSignals, Instant now) {
         Optional<IdleVerdict> byAge = byAge(policy, useSignals.age(), now);
@@ -98,7 +102,7 @@ public final class IdleDecision {
 
     private static IdleVerdict byUse(
             IdlePolicy policy, Duration after, ActivitySignals useSignals, Instant now, Instant lifeEnds) {
-        Duration unused = shortest(useSignals.sinceInput(), useSignals.sinceBusy(), useSignals.age());
+        Duration unused = idleTime(useSignals);
         Duration left = after.minus(unused);
         if (useSignals.runsTerminalCommand()
                 && policy.countsTerminalCommand(useSignals.sinceInput().plus(left)))

@@ -11,12 +11,15 @@ import java.util.Optional;
 /// @param maxLife the age at which a session is stopped even if it is in use, or empty for no limit
 /// @param usual whether `after` is the default value and was not configured
 /// @param terminalIdle how long after the user's last input a terminal command keeps the session, or empty for no limit
+/// @param sleepAfter the idle time after which a session sleeps if its node allows that, or empty for never
 public record IdlePolicy(
         Optional<Duration> after,
         Duration warning,
         Optional<Duration> maxLife,
         boolean usual,
-        Optional<Duration> terminalIdle) {
+        Optional<Duration> terminalIdle,
+        Optional<Duration> sleepAfter) {
+    public static final Optional<Duration> DEFAULT_SLEEP_AFTER = Optional.of(Duration.ofMinutes(10));
     public static final Optional<Duration> DEFAULT_TERMINAL_IDLE = Optional.of(Duration.ofDays(1));
 
     public static final IdlePolicy DEFAULT =
@@ -34,10 +37,11 @@ public record IdlePolicy(
     }
 
     public IdlePolicy(Optional<Duration> after, Duration warning, Optional<Duration> maxLife, boolean usual) {
-        this(after, warning, maxLife, usual, DEFAULT_TERMINAL_IDLE);
+        this(after, warning, maxLife, usual, DEFAULT_TERMINAL_IDLE, DEFAULT_SLEEP_AFTER);
     }
 
     public IdlePolicy {
+        require(sleepAfter.map(Duration::isPositive).orElse(true), "`sleep` must be greater than 0");
         require(terminalIdle.map(Duration::isPositive).orElse(true), "`terminal-idle` must be greater than 0");
         require(
                 after.isEmpty() || !after.get().isNegative() && !after.get().isZero(),
@@ -47,6 +51,10 @@ public record IdlePolicy(
                 maxLife.isEmpty()
                         || !maxLife.get().isNegative() && !maxLife.get().isZero(),
                 "`max-life` must be greater than 0");
+    }
+
+    IdlePolicy withTimeout(Duration timeout) {
+        return new IdlePolicy(Optional.of(timeout), warning, maxLife, usual, terminalIdle, sleepAfter);
     }
 
     /// Returns whether a running terminal command restarts the idle timeout. It no longer does once the timeout would

@@ -45,7 +45,8 @@ public record GroupRules(Map<String, GroupRule> rules) {
                 own.warning(),
                 shorter(own.maxLife(), life),
                 own.usual() && after.isEmpty(),
-                own.terminalIdle());
+                own.terminalIdle(),
+                own.sleepAfter());
     }
 
     private List<Limit> limits(App app, Owner user, Set<String> groups) {

@@ -21,6 +21,7 @@ import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.launch.BackgroundWorkloads;
@@ -122,8 +123,16 @@ final class SessionAdoption {
         return new Adopted(
                 record.toSession(state)
                         .withSharing(loadSharing(record.id()))
+                        .withSleep(restoreSleep(sessionRuntime))
                         .withMemoryKill(sessionRuntime.memory().lastKill()),
                 record.startTimeout());
+    }
+
+    private Optional<Sleep> restoreSleep(SessionRuntime runtime) {
+        Optional<Instant> since =
+                SleepFile.read(agentContext.journal().directory(runtime.record().id()));
+        runtime.recordSleeper(since.map(it -> new Sleeper(agentContext, runtime, it, runtime.lastInput())));
+        return since.map(Sleep::startingAt);
     }
 
     private Sharing loadSharing(SessionId id) {

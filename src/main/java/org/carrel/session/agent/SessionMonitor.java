@@ -56,6 +56,8 @@ final class SessionMonitor implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SAMPLE_TIMEOUT = Duration.ofSeconds(8);
     private static final Duration WARM_CHECK_TIMEOUT = Duration.ofMillis(500);
+    /// A sleeping session is measured only in one of this many rounds.
+    private static final int ROUNDS_PER_SLEEP_SAMPLE = 6;
 
     private final AgentContext agentContext;
     private final Views views;
@@ -64,6 +66,7 @@ final class SessionMonitor implements AutoCloseable {
     private final GuestMonitor guests;
     private final AccessRightsMonitor rights;
     private final MemoryMonitor memory;
+    private final SleepMonitor sleep;
     private final NodeGauge gauge = new NodeGauge();
     private final Map<SessionId, UsageHistory> histories = new HashMap<>();
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -71,6 +74,7 @@ final class SessionMonitor implements AutoCloseable {
     private Map<SessionId, Sample> samples = Map.of();
     private LiveSessions live = new LiveSessions(SessionTable.EMPTY);
     private Instant lastSampledAt;
+    private long round;
     private volatile NodeGauge.Reading reading;
 
     SessionMonitor(
@@ -81,6 +85,7 @@ final class SessionMonitor implements AutoCloseable {
             GuestMonitor guests,
             AccessRightsMonitor rights) {
         this.rights = rights;
+        this.sleep = new SleepMonitor(agentContext);
         this.memory = new MemoryMonitor(agentContext);
         this.agentContext = agentContext;
         this.views = views;
@@ -105,6 +110,7 @@ final class SessionMonitor implements AutoCloseable {
         thread.interrupt();
         executor.shutdownNow();
         Threads.join(thread, Duration.ofSeconds(5));
+        sleep.close();
     }
 
     private void run() throws InterruptedException {
@@ -149,6 +155,7 @@ final class SessionMonitor implements AutoCloseable {
     private void checkSessions() throws InterruptedException {
         live = live.updatedTo(views.current().table());
         rights.check(live);
+        sleep.wakeOnInput(live.ready());
         for (Session session : live.possiblyEnded(agentContext.launchers()))
             if (session.state() instanceof Ready(var workload)) checkAlive(session, workload);
         for (Session session : live.withParticipants()) updateParticipants(session);
@@ -191,10 +198,22 @@ final class SessionMonitor implements AutoCloseable {
     private record SampleTarget(
             Session session, Workload workload, SessionRuntime runtime, Optional<EngineWatcher> onEngine) {}
 
-    private record Measurement(Usage usage, boolean working, Optional<Activity> activity, long nanos) {}
+    /// How closely a session is examined in one round.
+    private enum Depth {
+        /// The previous measurement is used again.
+        NONE,
+        /// The program is not asked whether it is busy, because its response would bring memory back from swap.
+        USAGE,
+        FULL
+    }
+
+    /// @param pageInNanos see `SleepRules.pageInNanos`
+    private record Measurement(
+            Depth depth, Usage usage, long pageInNanos, boolean working, Optional<Activity> activity, long nanos) {}
 
     private void sample() throws InterruptedException {
         Instant startedAt = agentContext.now();
+        round++;
         List<SampleTarget> targets = new ArrayList<>();
         for (Session session : views.current().sessions().values()) {
             SessionRuntime runtime = agentContext.runtimes().get(session.id());
@@ -203,8 +222,12 @@ final class SessionMonitor implements AutoCloseable {
                         session, workload, runtime, EngineWatcher.of(agentContext, session.id(), workload)));
         }
         List<Callable<Measurement>> tasks = new ArrayList<>();
-        for (SampleTarget target : targets) tasks.add(() -> measure(target));
+        for (SampleTarget target : targets) {
+            Depth depth = depthOf(target);
+            tasks.add(() -> measure(target, depth));
+        }
         List<Future<Measurement>> answers = executor.invokeAll(tasks, SAMPLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        sleep.startRound(views.current());
         Map<SessionId, Sample> next = new HashMap<>();
         for (int i = 0; i < targets.size(); i++) {
             SessionId id = targets.get(i).session().id();
@@ -219,16 +242,27 @@ final class SessionMonitor implements AutoCloseable {
         eventLoop.updateSamples(next);
     }
 
-    private Measurement measure(SampleTarget target) throws IOException {
+    private Depth depthOf(SampleTarget target) {
+        Sample last = samples.get(target.session().id());
+        if (target.runtime().sleeper().isEmpty() || last != null && last.verdict() instanceof IdleVerdict.Stop)
+            return Depth.FULL;
+        return last == null || round % ROUNDS_PER_SLEEP_SAMPLE == 0 ? Depth.USAGE : Depth.NONE;
+    }
+
+    private Measurement measure(SampleTarget target, Depth depth) throws IOException {
+        if (depth == Depth.NONE)
+            return new Measurement(depth, target.runtime().usage().orElseThrow(), 0, false, Optional.empty(), 0);
         Optional<Launcher> launcher = agentContext.launcher(target.workload().handle());
         if (launcher.isEmpty()) throw new IOException("this node has no launcher that can monitor the session");
         if (target.onEngine().filter(it -> !it.isConnected()).isPresent())
             throw new IOException("the session is not connected");
         Usage usage = launcher.get().usage(target.workload().handle());
+        Optional<Sleeper> sleeper = target.runtime().sleeper();
+        long pageInNanos = sleeper.isPresent() ? sleeper.get().measure() : 0;
         Optional<Activity> activity = agentContext.activity(target.workload().handle());
-        boolean working =
-                isWorking(target) || activity.filter(Activity::working).isPresent();
-        return new Measurement(usage, working, activity, System.nanoTime());
+        boolean working = depth == Depth.FULL && isWorking(target)
+                || activity.filter(Activity::working).isPresent();
+        return new Measurement(depth, usage, pageInNanos, working, activity, System.nanoTime());
     }
 
     private boolean isWorking(SampleTarget target) {
@@ -293,7 +327,9 @@ final class SessionMonitor implements AutoCloseable {
         Session session = target.session();
         SessionRuntime runtime = target.runtime();
         UsageHistory usageHistory = histories.computeIfAbsent(session.id(), any -> new UsageHistory());
-        usageHistory.add(measurement.usage(), measurement.nanos());
+        usageHistory.discount(measurement.pageInNanos());
+        if (measurement.depth() == Depth.NONE) usageHistory.repeat();
+        else usageHistory.add(measurement.usage(), measurement.nanos());
         runtime.recordUsage(measurement.usage());
         Instant now = agentContext.now();
         measurement
@@ -327,12 +363,14 @@ final class SessionMonitor implements AutoCloseable {
         LastUseFile note = new LastUseFile(useSignals.sinceInput(), useSignals.sinceBusy());
         note.write(agentContext.journal().directory(session.id()), runtime.swapSavedIdleTimes(note));
         if (useSignals.connections() > 0) runtime.recordOpenPage(now);
+        IdleVerdict byIdleTime = sleep.decide(session, runtime, idlePolicy(target), useSignals, lastInput, now);
         IdleVerdict verdict = drainVerdict(target, useSignals)
                 .filter(_ -> !runsTerminalCommand || !idlePolicy(target).countsTerminalCommand(sinceInput))
                 .or(() -> visitorLeftVerdict(target, useSignals, now))
-                .orElseGet(() -> IdleDecision.decide(idlePolicy(target), useSignals, now));
-        // Stop the session only if its CPU usage is known and no input has arrived during this check.
-        boolean sure = usageHistory.hasCpuRate() && lastInput.equals(runtime.lastInput());
+                .orElse(byIdleTime);
+        // Stop the session only if it is known not to be busy and no input has arrived during this check.
+        boolean sure =
+                measurement.depth() == Depth.FULL && usageHistory.hasCpuRate() && lastInput.equals(runtime.lastInput());
         if (verdict instanceof IdleVerdict.Stop(var reason) && sure)
             eventLoop.send(new NodeEvent.Stop(session.id(), new End.Idle(reason + unseenKill(session, lastInput))));
         return new Sample(

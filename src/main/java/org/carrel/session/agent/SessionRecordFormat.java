@@ -130,6 +130,8 @@ final class SessionRecordFormat {
             idle.put(
                     "terminal",
                     record.idle().terminalIdle().map(Duration::toString).orElse("never"));
+        if (!record.idle().sleepAfter().equals(IdlePolicy.DEFAULT_SLEEP_AFTER))
+            idle.put("sleep", record.idle().sleepAfter().map(Duration::toString).orElse("never"));
         tree.put("startTimeout", record.startTimeout().toString());
         record.handle().ifPresent(handle -> {
             ObjectNode fields = tree.putObject("handle")
@@ -230,11 +232,12 @@ final class SessionRecordFormat {
                 Duration.parse(text(tree, "warning")),
                 optional(tree, "maxLife", maxLife -> Duration.parse(maxLife.asText())),
                 tree.path("usual").asBoolean(),
-                tree.has("terminal")
-                        ? Optional.of(text(tree, "terminal"))
-                                .filter(it -> !it.equals("never"))
-                                .map(Duration::parse)
-                        : IdlePolicy.DEFAULT_TERMINAL_IDLE);
+                tree.has("terminal") ? durationOrNever(text(tree, "terminal")) : IdlePolicy.DEFAULT_TERMINAL_IDLE,
+                tree.has("sleep") ? durationOrNever(text(tree, "sleep")) : IdlePolicy.DEFAULT_SLEEP_AFTER);
+    }
+
+    private static Optional<Duration> durationOrNever(String text) {
+        return text.equals("never") ? Optional.empty() : Optional.of(Duration.parse(text));
     }
 
     private static List<Header> headers(JsonNode array) {

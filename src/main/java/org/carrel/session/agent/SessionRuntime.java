@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.user.UserId;
@@ -37,6 +38,8 @@ final class SessionRuntime {
     private volatile Optional<Usage> usage = Optional.empty();
     private volatile Optional<Instant> launched = Optional.empty();
     private volatile Optional<Instant> lastPage = Optional.empty();
+    private volatile Optional<Sleeper> sleeper = Optional.empty();
+    private volatile MemoryUse pagedMemory = MemoryUse.NONE;
     private volatile boolean visited = true;
     private volatile boolean queued;
     private volatile Optional<Instant> disconnectedSince = Optional.empty();
@@ -157,6 +160,27 @@ final class SessionRuntime {
         return Duration.between(since, now);
     }
 
+    Optional<Sleeper> sleeper() {
+        return sleeper;
+    }
+
+    void recordSleeper(Optional<Sleeper> next) {
+        sleeper = next;
+    }
+
+    /// Returns where the session's memory was when it was last measured asleep.
+    MemoryUse pagedMemory() {
+        return pagedMemory;
+    }
+
+    void recordPagedMemory(MemoryUse measured) {
+        pagedMemory = measured;
+    }
+
+    Optional<Usage> usage() {
+        return usage;
+    }
+
     void recordUsage(Usage measured) {
         usage = Optional.of(measured);
     }
@@ -169,7 +193,9 @@ final class SessionRuntime {
                 record.readyAt(),
                 lastUse(),
                 usage.map(it -> it.cpuNanos() / 1_000_000).orElse(0L),
-                usage.map(Usage::pssBytes).orElse(0L),
+                // The ledger's price is that of RAM.
+                Math.max(
+                        0, usage.map(Usage::pssBytes).orElse(0L) - (sleeper.isPresent() ? pagedMemory.swapBytes() : 0)),
                 queued ? "" : record.handle().map(Handle::launcher).orElse(""));
     }
 

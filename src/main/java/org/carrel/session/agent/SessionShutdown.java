@@ -53,6 +53,8 @@ record SessionShutdown(AgentContext agentContext) {
     /// open longer.
     private static final Duration LEASE_CLOSE_TIMEOUT = Duration.ofSeconds(35);
 
+    private static final long SLOW_SWAP_BYTES_PER_SECOND = 10L << 20;
+
     private static final int MAX_STOP_ATTEMPTS = 3;
     /// The maximum number of attempts to delete a session's files. The attempts span about an hour.
     private static final int MAX_DELETE_ATTEMPTS = 60;
@@ -98,8 +100,11 @@ record SessionShutdown(AgentContext agentContext) {
                                 && agentContext.suspensions().savesOnStop(record)
                         ? INTERRUPT_TIMEOUT
                         : limited(step.timeout());
-                if (awaitGracefulExit(timeout, workload.handle(), targetPid, sessionRuntime.get()))
-                    return Exit.GRACEFUL;
+                if (awaitGracefulExit(
+                        timeout.plus(pageInTime(sessionRuntime.get())),
+                        workload.handle(),
+                        targetPid,
+                        sessionRuntime.get())) return Exit.GRACEFUL;
             }
         }
         if (!isAlive(workload.handle())) return Exit.GRACEFUL;
@@ -107,6 +112,11 @@ record SessionShutdown(AgentContext agentContext) {
         if (awaitExit(KILL_TIMEOUT, workload.handle())) return Exit.KILLED;
         log.error("could not kill session session={} handle={}", id, workload.handle());
         return Exit.STILL_RUNNING;
+    }
+
+    /// Returns the extra time for a session that has slept, which must read its memory back before it can exit.
+    private static Duration pageInTime(SessionRuntime runtime) {
+        return Duration.ofSeconds(runtime.pagedMemory().swapBytes() / SLOW_SWAP_BYTES_PER_SECOND);
     }
 
     private static Duration limited(Duration timeout) {

@@ -12,17 +12,29 @@ final class UsageHistory {
     private final Deque<Double> cpu = new ArrayDeque<>();
     private final Deque<Long> memory = new ArrayDeque<>();
     private long lastNanos;
+    private long discountNanos;
     private long lastCpuNanos = -1;
 
     /// @param nanos the time of the sample, from a monotonic clock
     void add(Usage usage, long nanos) {
         if (lastCpuNanos >= 0 && nanos > lastNanos) {
-            double percent = 100.0 * Math.max(0, usage.cpuNanos() - lastCpuNanos) / (nanos - lastNanos);
+            double percent = 100.0 * Math.max(0, usage.cpuNanos() - lastCpuNanos - discountNanos) / (nanos - lastNanos);
             push(cpu, percent);
         }
         push(memory, usage.pssBytes());
         lastCpuNanos = Math.max(lastCpuNanos, usage.cpuNanos());
         lastNanos = nanos;
+    }
+
+    /// Leaves this much CPU time out of the next sample.
+    void discount(long cpuNanos) {
+        discountNanos = cpuNanos;
+    }
+
+    /// Repeats the latest sample for a round in which the session was not measured.
+    void repeat() {
+        if (!cpu.isEmpty()) push(cpu, cpu.getLast());
+        push(memory, memory.getLast());
     }
 
     /// Returns whether CPU usage is known. Calculating it requires at least two samples.

@@ -63,6 +63,7 @@ public final class AgentFixture implements AutoCloseable {
     private final AtomicInteger requests = new AtomicInteger();
     Capacity capacity = new Capacity(new Resources(64_000, 64L << 30), 40, 4);
     Duration startTimeout = Duration.ofSeconds(10);
+    Duration sampleInterval = Duration.ofMillis(200);
     long diskReserve = 1;
     long logBytes = 1 << 16;
     Map<String, String> environment = Map.of();
@@ -133,7 +134,7 @@ public final class AgentFixture implements AutoCloseable {
                 capacity,
                 Duration.ofSeconds(60),
                 Duration.ofMinutes(10),
-                Duration.ofMillis(200),
+                sampleInterval,
                 diskReserve,
                 logBytes,
                 2,

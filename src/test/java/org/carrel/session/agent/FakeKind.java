@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
+import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Launcher.EndpointType;
@@ -18,6 +21,8 @@ import org.carrel.session.kind.StateFiles;
 final class FakeKind implements KindDriver {
     static final KindId ID = new KindId("fake");
     volatile boolean working;
+    final AtomicInteger busyProbes = new AtomicInteger();
+    volatile Set<KindTrait> traits = Set.of();
     /// The account under which sessions run, or empty to use the owner's account.
     volatile Optional<Owner> account = Optional.empty();
     volatile boolean showsPages = true;
@@ -70,7 +75,13 @@ final class FakeKind implements KindDriver {
 
     @Override
     public boolean isWorking(RunningSession served, StateFiles files) {
+        busyProbes.incrementAndGet();
         return working;
+    }
+
+    @Override
+    public Set<KindTrait> traits() {
+        return traits;
     }
 
     @Override

@@ -35,6 +35,7 @@ import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.MemoryAccounting;
+import org.carrel.launch.MemoryControl;
 
 /// A fake launcher whose simulated programs survive agent restarts and listen on real sockets. The first argument of
 /// the command selects the behavior:
@@ -50,6 +51,8 @@ import org.carrel.launch.MemoryAccounting;
 /// - "failing" responds with status 500.
 /// - "saving" reacts to a stop by saving its state until the test ends the program.
 final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, AttachedServer, MemoryAccounting {
+    volatile Optional<FakeSwap> swap = Optional.empty();
+
     static final class FakeProcess {
         final SessionId id;
         final LaunchSpec spec;
@@ -289,6 +292,7 @@ final class FakeMachine implements LocalLauncher, LocalProcesses, AppImages, Att
 
     @Override
     public <T> Optional<T> capability(Class<T> type) {
+        if (type == MemoryControl.class && swap.isPresent()) return swap.map(type::cast);
         return type == AttachedServer.class && !attaches() ? Optional.empty() : LocalLauncher.super.capability(type);
     }
 

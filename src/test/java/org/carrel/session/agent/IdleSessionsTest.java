@@ -114,7 +114,8 @@ class IdleSessionsTest {
                 Duration.ZERO,
                 Optional.empty(),
                 false,
-                Optional.of(Duration.ofMinutes(1)));
+                Optional.of(Duration.ofMinutes(1)),
+                Optional.empty());
         Duration hour = Duration.ofHours(1);
         assertThat(IdleDecision.decide(policy, new ActivitySignals(hour, hour, 0, false, 0, hour, true), Instant.EPOCH))
                 .isInstanceOf(IdleVerdict.Keep.class);

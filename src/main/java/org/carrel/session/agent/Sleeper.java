@@ -1,0 +1,110 @@
+package org.carrel.session.agent;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.carrel.domain.idle.SleepRules;
+import org.carrel.domain.machine.MemoryUse;
+import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.Sleep;
+import org.carrel.launch.MemoryControl;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One sleep of one session, which lasts until the session wakes. This class moves the session's memory to swap and
+/// keeps it there.
+final class Sleeper {
+    private static final Logger log = LoggerFactory.getLogger(Sleeper.class);
+    /// A smaller change is worth neither another page-out nor an update to the other nodes.
+    private static final long MIN_CHANGE_BYTES = 16L << 20;
+
+    private record PageOut(int number, Instant at, MemoryUse left) {}
+
+    private final AgentContext agentContext;
+    private final SessionRuntime runtime;
+    private final Instant since;
+    private final Instant lastInput;
+    private volatile Optional<PageOut> lastPageOut = Optional.empty();
+    private volatile boolean isPagingOut;
+    private volatile long reportedSwapBytes;
+
+    /// @param lastInput the last input that was known when the session was found to be idle
+    Sleeper(AgentContext agentContext, SessionRuntime runtime, Instant since, Instant lastInput) {
+        this.agentContext = agentContext;
+        this.runtime = runtime;
+        this.since = since;
+        this.lastInput = lastInput;
+    }
+
+    boolean hasNewInput() {
+        return !runtime.lastInput().equals(lastInput);
+    }
+
+    /// Returns whether the first page-out left nothing in swap.
+    boolean hasFailed() {
+        return lastPageOut
+                .filter(it -> it.number() == 1 && it.left().swapBytes() == 0)
+                .isPresent();
+    }
+
+    Sleep describe(boolean isExpendable) {
+        long swapBytes = runtime.pagedMemory().swapBytes();
+        if (reportedSwapBytes == 0 || Math.abs(swapBytes - reportedSwapBytes) >= MIN_CHANGE_BYTES)
+            reportedSwapBytes = swapBytes;
+        return new Sleep(since, reportedSwapBytes, isExpendable);
+    }
+
+    /// Measures where the session's memory is, and returns the `SleepRules.pageInNanos` since the last measurement.
+    long measure() throws IOException {
+        long before = runtime.pagedMemory().swapBytes();
+        Handle handle = runtime.record().handle().orElseThrow();
+        Optional<MemoryControl> control = agentContext.capability(handle, MemoryControl.class);
+        if (control.isPresent()) control.get().memoryUse(handle).ifPresent(runtime::recordPagedMemory);
+        return SleepRules.pageInNanos(before, runtime.pagedMemory().swapBytes());
+    }
+
+    void pageOutIfDue(Executor pager, Duration sleepAfter) {
+        if (isPagingOut
+                || !lastPageOut.map(last -> isDueAgain(last, sleepAfter)).orElse(true)) return;
+        isPagingOut = true;
+        pager.execute(this::pageOut);
+    }
+
+    private boolean isDueAgain(PageOut last, Duration sleepAfter) {
+        MemoryUse use = runtime.pagedMemory();
+        // A page-out that ran out of time leaves much behind, although nothing has come back.
+        long expectedBytes = Math.min(last.left().residentBytes(), use.totalBytes() / 4);
+        return use.residentBytes() - expectedBytes >= MIN_CHANGE_BYTES
+                && !agentContext.now().isBefore(last.at().plus(SleepRules.pageOutPause(sleepAfter, last.number())));
+    }
+
+    private void pageOut() {
+        Handle handle = runtime.record().handle().orElseThrow();
+        MemoryControl control =
+                agentContext.capability(handle, MemoryControl.class).orElseThrow();
+        try {
+            if (isWanted()) control.pageOut(handle, () -> isWanted() && SleepRules.hasRoom(control.swap()));
+            measure();
+        } catch (IOException e) {
+            if (isWanted())
+                log.warn(
+                        "could not page out session session={} cause={}",
+                        runtime.record().id(),
+                        e.toString());
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } finally {
+            int number = lastPageOut.map(PageOut::number).orElse(0) + 1;
+            lastPageOut = Optional.of(new PageOut(number, agentContext.now(), runtime.pagedMemory()));
+            isPagingOut = false;
+        }
+    }
+
+    private boolean isWanted() {
+        return runtime.sleeper().equals(Optional.of(this))
+                && !hasNewInput()
+                && runtime.record().end().isEmpty();
+    }
+}
