@@ -42,7 +42,20 @@
   const page = { stays: false };
   addEventListener("beforeunload", (event) => page.stays && event.stopImmediatePropagation());
 
+  probeSharedScripts(document.currentScript?.dataset.probe);
   start().catch(() => host.remove());
+
+  // A proxy, a certificate or a policy may block the editor's shared scripts. The cookie turns them off (ADR 101).
+  function probeSharedScripts(src) {
+    if (!src) return;
+    const isOff = () => document.cookie.includes("carrel_direct=");
+    const wasOff = isOff();
+    const onerror = () => {
+      document.cookie = `carrel_direct=1; path=${new URL("..", base).pathname}`;
+      if (!wasOff && isOff()) location.reload();
+    };
+    document.head.append(Object.assign(document.createElement("script"), { src, onerror }));
+  }
 
   async function start() {
     state = await read("state");

@@ -8,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.transport.RemoteConnections;
+import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.ByteArrayBuilder;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.RawResponse;
@@ -84,6 +85,17 @@ final class EventLoopContext {
     byte[] headArray(int length) {
         if (responseHead.length < length) responseHead = new byte[length * 2];
         return responseHead;
+    }
+
+    /// Parses the result of `RawResponse.copyHead` into the reusable response object.
+    RawResponse reparse(byte[] head) {
+        try {
+            response.parse(head, head.length);
+            return response;
+        } catch (BadMessageException impossible) {
+            throw new IllegalStateException(
+                    "internal error: could not parse response headers that were accepted earlier", impossible);
+        }
     }
 
     /// @return false if the event loop has shut down

@@ -33,6 +33,9 @@ final class GatewayContext {
     final Optional<ClusterTrust> trust;
     final Pages pages;
     final GatewayMetrics metrics;
+    final CompressionCache compression =
+            new CompressionCache(Runtime.getRuntime().maxMemory());
+    final ScriptGrants scriptGrants = new ScriptGrants();
     final Semaphore pageSlots;
     final Semaphore eventSlots;
     /// The permits for HTTP/2 streams beyond the first stream of each connection.

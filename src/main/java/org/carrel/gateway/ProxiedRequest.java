@@ -56,8 +56,10 @@ record ProxiedRequest(
     }
 
     /// Returns the script tag that is injected into the session's pages.
-    byte[] toolbarScriptTag() {
-        return ("<script defer src=\"" + prefix + "/.carrel/bar.js\"></script>").getBytes(US_ASCII);
+    /// @param probe the result of `SharedScripts.probe`
+    byte[] toolbarScriptTag(Optional<String> probe) {
+        String data = probe.map(address -> " data-probe=\"" + address + "\"").orElse("");
+        return ("<script defer src=\"" + prefix + "/.carrel/bar.js\"" + data + "></script>").getBytes(US_ASCII);
     }
 
     /// Returns whether the request asks for a protocol upgrade. If the app refuses the upgrade, the gateway closes

@@ -34,7 +34,11 @@ import org.slf4j.LoggerFactory;
 /// Every other request gets a new connection. A pooled connection might close during the request, and the gateway could
 /// not tell whether the request took effect. `takeConnection` makes an exception for published APIs.
 final class ProxyExchange
-        implements Exchange, UpstreamQueue.Waiter, UpstreamDialer.Caller, UpstreamConnection.ResponseListener {
+        implements Exchange,
+                UpstreamQueue.Waiter,
+                UpstreamDialer.Caller,
+                UpstreamConnection.ResponseListener,
+                StaticResponse.Listener {
     private static final Logger log = LoggerFactory.getLogger(ProxyExchange.class);
     private static final String SEC_FETCH_USER = "sec-fetch-user";
     private static final long LONG_LIVED_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -79,6 +83,8 @@ final class ProxyExchange
     private final long startNanos;
 
     private @Nullable UpstreamConnection upstream;
+    private @Nullable StaticResponse staticResponse;
+    private Optional<String> scriptProbe = Optional.empty();
     private boolean pooled;
     private boolean queued;
     private boolean dialledInTurn;
@@ -125,6 +131,7 @@ final class ProxyExchange
     }
 
     private void start(RawRequest request) {
+        if (asked.document()) scriptProbe = new SharedScripts(loop.parts).probe(request, to, held.open.rules());
         if ((!client.isMultiplexed() || held.queue.isEmpty()) && takeIdle(request)) return;
         client.retainRequest();
         if (client.isMultiplexed()) {
@@ -272,7 +279,8 @@ final class ProxyExchange
 
     @Override
     public void clientWritable() {
-        if (upstream != null) upstream.keepReading(client.isWritable());
+        if (staticResponse != null) staticResponse.clientWritable();
+        else if (upstream != null) upstream.keepReading(client.isWritable());
     }
 
     @Override
@@ -291,21 +299,48 @@ final class ProxyExchange
     }
 
     @Override
-    public void onResponseHead(RawResponse answer) {
+    public byte[] toolbarScriptTag() {
+        return asked.toolbarScriptTag(scriptProbe);
+    }
+
+    @Override
+    public Optional<StaticResponse> intercept(RawResponse response) {
+        if (!asked.repeatable()) return Optional.empty();
+        Optional<StaticResponse> taken = StaticResponse.of(client, to, held.open.rules(), response, this);
+        staticResponse = taken.orElse(null);
+        return taken;
+    }
+
+    @Override
+    public void onResponseStart(int status) {
         responseStarted = true;
+        client.onResponseStart(status);
+    }
+
+    @Override
+    public void onResponseWritten() {
+        stop();
+        client.onResponseComplete(true);
+    }
+
+    @Override
+    public void onResponseHead(RawResponse answer) {
         // Uvicorn closes the connection after an unhandled exception, without announcing that in the response.
         mayCloseUnannounced = to.isApiCall() && answer.status() >= 500;
-        client.onResponseStart(answer.status());
+        onResponseStart(answer.status());
         if (answer.isEventStream()) markLongLived();
     }
 
     @Override
     public void onResponseComplete(boolean keepAlive, boolean reusable) {
         UpstreamConnection done = upstream;
-        stop();
+        StaticResponse collected = staticResponse;
+        if (collected == null) stop();
+        else detachUpstream();
         if (done != null && !(reusable && !mayCloseUnannounced && requestEnded && held.returnToPool(done)))
             done.close();
-        client.onResponseComplete(keepAlive);
+        if (collected == null) client.onResponseComplete(keepAlive);
+        else collected.compress();
     }
 
     @Override
@@ -351,6 +386,7 @@ final class ProxyExchange
         if (pooled && asked.repeatable() && !to.isApiCall()) {
             pooled = false;
             upstream = null;
+            closeStaticResponse();
             loop.parts.metrics.countRetry();
             dial();
             return;
@@ -415,13 +451,24 @@ final class ProxyExchange
     private void stop() {
         if (finished) return;
         finished = true;
-        if (upstream != null) upstream.end();
-        upstream = null;
+        closeStaticResponse();
         if (longLived) lease.connections(-1);
         if (queued) held.queue.remove(this);
-        held.queue.ended(this, dialledInTurn);
+        detachUpstream();
         held.endUse(loop.now);
         caller.attemptEnded();
+    }
+
+    private void detachUpstream() {
+        if (upstream != null) upstream.end();
+        upstream = null;
+        held.queue.ended(this, dialledInTurn);
+        dialledInTurn = false;
+    }
+
+    private void closeStaticResponse() {
+        if (staticResponse != null) staticResponse.close();
+        staticResponse = null;
     }
 
     private void markLongLived() {

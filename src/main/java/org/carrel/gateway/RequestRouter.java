@@ -100,6 +100,7 @@ final class RequestRouter {
                         asked -> parts.pages.serviceResource(asked, beside));
             case Destination.InSession in -> session(client, request, in);
             case Destination.OfService service -> service(client, request, service);
+            case Destination.SharedScript(String path) -> new SharedScripts(parts).route(client, request, path);
             case Destination.AtFront front -> tunnels.route(client, request, front.name());
             case Destination.Redirect(int status, String location) ->
                 new RoutingDecision.Reply(Answer.redirect(status, location));

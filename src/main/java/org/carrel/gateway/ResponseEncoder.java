@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.carrel.base.http.Answer;
@@ -124,6 +125,15 @@ final class ResponseEncoder {
         if (chunked) out.add("Transfer-Encoding: chunked\r\n");
         end(out, close);
         return loop.copyOutput(allocator, 0);
+    }
+
+    /// Encodes the head of a successful response whose body is written separately.
+    static ByteBuf head(GatewayClient client, List<Header> headers, int length) {
+        ByteArrayBuilder out = start(client.loop().out.clear(), 200);
+        headers.forEach(header -> appendHeader(out, header));
+        appendHeader(out, new Header("Content-Length", Integer.toString(length)));
+        end(out, client.isLastRequest());
+        return client.loop().copyOutput(client.alloc(), 0);
     }
 
     static ByteBuf continueResponse(ByteBufAllocator allocator) {

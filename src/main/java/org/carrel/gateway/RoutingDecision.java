@@ -17,6 +17,10 @@ sealed interface RoutingDecision {
     /// Sends a fixed response immediately.
     record Reply(Answer.Whole answer) implements RoutingDecision {}
 
+    /// Sends one of the [SharedScripts].
+    /// @param script an open entry, which must be closed after use
+    record Script(CompressionCache.Entry script) implements RoutingDecision {}
+
     /// Passes the request to a page handler or the REST API.
     /// @param identity the requester's identity, which may be anonymous
     record Page(ReceivedHead head, Identity identity, Handler handler) implements RoutingDecision {}

@@ -90,7 +90,7 @@ final class ToolbarInjector {
 
     private void flushBuffered(ByteBuf out, int at, ResponseRewrite rewrite, EventLoopContext loop) {
         decided = true;
-        RawResponse response = reparseHead(loop);
+        RawResponse response = loop.reparse(responseHead);
         boolean found = at >= 0;
         rewrite.write(response, close, found ? scriptTag.length : 0, loop.out);
         out.writeBytes(loop.out.array(), 0, loop.out.length());
@@ -107,15 +107,5 @@ final class ToolbarInjector {
         if (body.isChunked()) out.writeBytes((Integer.toHexString(length) + "\r\n").getBytes(US_ASCII));
         out.writeBytes(data, from, length);
         if (body.isChunked()) out.writeByte('\r').writeByte('\n');
-    }
-
-    private RawResponse reparseHead(EventLoopContext loop) {
-        try {
-            loop.response.parse(responseHead, responseHead.length);
-            return loop.response;
-        } catch (BadMessageException impossible) {
-            throw new IllegalStateException(
-                    "internal error: could not parse request headers that were accepted earlier", impossible);
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.nio.channels.NotYetConnectedException;
+import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 import org.carrel.gateway.SpliceAwareAllocator.Size;
 import org.carrel.gateway.http1.BadMessageException;
@@ -47,6 +48,12 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         /// Called whenever part of the response arrives.
         void onResponseProgress();
 
+        byte[] toolbarScriptTag();
+
+        /// Lets the listener take over the final response. The connection then writes nothing to the client.
+        /// @return the receiver of the body, or empty if the connection must stream the response
+        Optional<? extends ChunkTracker.Sink> intercept(RawResponse response);
+
         /// Called when the head of the final response has been read, before it is written to the client.
         void onResponseHead(RawResponse response);
 
@@ -80,6 +87,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
     private @Nullable Relay relay;
     private @Nullable BodyFraming body;
     private @Nullable ToolbarInjector filter;
+    private ChunkTracker.@Nullable Sink interceptor;
     private @Nullable GatewayClient unflushed;
     private boolean reusable;
     private long idleSince;
@@ -118,6 +126,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         listener = null;
         body = null;
         filter = null;
+        interceptor = null;
         idleSince = loop.now;
     }
 
@@ -205,14 +214,18 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
                 && !listener.proxiedRequest().isUpgrade();
         body = follows;
         reads.setNextSize(Size.DEFAULT);
+        interceptor = listener.intercept(response).orElse(null);
+        if (interceptor != null) {
+            keepReading(true);
+            return;
+        }
         listener.onResponseHead(response);
         boolean close = client.isLastRequest()
                 || follows.endsWithClose()
                 || !client.isBodyRead()
                 || listener.proxiedRequest().isUpgrade();
         if (listener.proxiedRequest().document() && response.isPlainHtml() && !follows.isDone()) {
-            filter = new ToolbarInjector(
-                    listener.proxiedRequest().toolbarScriptTag(), response, follows, close, loop.now);
+            filter = new ToolbarInjector(listener.toolbarScriptTag(), response, follows, close, loop.now);
             return;
         }
         listener.responseRewrite().write(response, close, 0, loop.out);
@@ -230,7 +243,9 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
 
     private boolean readBody(ByteBuf in, ResponseListener listener, BodyFraming present) throws BadMessageException {
         GatewayClient client = listener.client();
-        if (filter != null) {
+        if (interceptor != null) {
+            in.skipBytes(present.take(in, interceptor));
+        } else if (filter != null) {
             ByteBuf passed = filter.filter(in, listener.responseRewrite(), loop);
             if (passed.isReadable()) client.write(passed);
             else passed.release();

@@ -11,7 +11,7 @@
 /// 6. `ProxyExchange` sends the request over an idle `UpstreamConnection` of the lease, or over a new one from
 ///    `UpstreamDialer`. `HeadRewriters` rewrites the headers.
 /// 7. `UpstreamConnection` writes the response to the `GatewayClient`. A `Relay` takes over after status 101, and
-///    `SplicePipe` moves large bodies where possible.
+///    `SplicePipe` moves large bodies where possible. `StaticResponse` takes over static text, to compress it.
 ///
 /// In HTTP/2, a `ClientStream` of a `MultiplexedConnection` replaces `ClientConnection`. A stream may wait at the
 /// `StreamGate` before step 3, and in the lease's `UpstreamQueue` in step 6.

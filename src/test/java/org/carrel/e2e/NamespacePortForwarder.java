@@ -13,6 +13,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 
 /// Forwards a loopback port to the same port in a network namespace, so that browsers can reach it without changes to
 /// the host's network. This works because a socket belongs to the namespace of the thread that created it (setns(2)).
@@ -21,6 +23,7 @@ public final class NamespacePortForwarder implements AutoCloseable {
     private static final int O_CLOEXEC = 0x80000;
 
     private final ServerSocket outside;
+    private final AtomicLong downloadedBytes = new AtomicLong();
 
     public NamespacePortForwarder(Path namespace, int port) throws IOException {
         outside = new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
@@ -35,23 +38,32 @@ public final class NamespacePortForwarder implements AutoCloseable {
         });
     }
 
-    private static void forward(Socket client) throws IOException {
+    /// Returns the number of bytes that all clients have received.
+    public long downloadedBytes() {
+        return downloadedBytes.get();
+    }
+
+    private void forward(Socket client) throws IOException {
         try {
             Socket inside = new Socket(client.getLocalAddress(), client.getLocalPort());
             // Use platform threads. A carrier thread created here would run unrelated virtual threads inside the
             // namespace.
-            Thread.ofPlatform().daemon().start(() -> copy(client, inside));
-            Thread.ofPlatform().daemon().start(() -> copy(inside, client));
+            Thread.ofPlatform().daemon().start(() -> copy(client, inside, _ -> {}));
+            Thread.ofPlatform().daemon().start(() -> copy(inside, client, downloadedBytes::addAndGet));
         } catch (IOException refused) {
             client.close();
         }
     }
 
-    private static void copy(Socket from, Socket to) {
+    private static void copy(Socket from, Socket to, IntConsumer counter) {
         try (from;
                 to) {
             to.setTcpNoDelay(true);
-            from.getInputStream().transferTo(to.getOutputStream());
+            byte[] buffer = new byte[16 * 1024];
+            for (int read; (read = from.getInputStream().read(buffer)) >= 0; ) {
+                counter.accept(read);
+                to.getOutputStream().write(buffer, 0, read);
+            }
         } catch (IOException _) {
             // Both ends see that the connection is closed.
         }

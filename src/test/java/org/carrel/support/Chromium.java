@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Launches the Chromium that is installed on the machine, so that Playwright downloads nothing.
 public final class Chromium {
@@ -64,12 +65,23 @@ public final class Chromium {
         return launch(playwright, Files.exists(HEADLESS_SHELL) ? HEADLESS_SHELL : PROGRAM);
     }
 
-    private static Browser launch(Playwright playwright, Path program) {
+    /// Launches the full browser without access to other machines. Blocking requests with Playwright's routes
+    /// would turn off the browser's cache.
+    public static Browser launchOffline(Playwright playwright) {
+        return launch(
+                playwright,
+                PROGRAM,
+                "--no-proxy-server",
+                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE *localhost, EXCLUDE 127.*");
+    }
+
+    private static Browser launch(Playwright playwright, Path program, String... extraFlags) {
         return playwright
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
                         .setExecutablePath(program)
-                        .setArgs(FLAGS));
+                        .setArgs(Stream.concat(FLAGS.stream(), Stream.of(extraFlags))
+                                .toList()));
     }
 
     /// Launches a browser that has "Block third-party cookies" enabled and accepts any certificate.

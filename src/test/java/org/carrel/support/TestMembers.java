@@ -29,6 +29,11 @@ public final class TestMembers {
         return node(number, state, peerPort, facts(new NodeName("n" + number), metadata), homes);
     }
 
+    public static OtherNode withVersion(int number, String version) {
+        NodeFacts facts = facts(new NodeName("n" + number), Metadata.NONE, new Capacity(Resources.NONE, 0, 1), version);
+        return node(number, OtherNode.State.UP, 1, facts, "");
+    }
+
     public static OtherNode withEngine(int number) {
         return node(
                 number,
@@ -89,9 +94,13 @@ public final class TestMembers {
     }
 
     private static NodeFacts facts(NodeName name, Metadata metadata, Capacity capacity) {
+        return facts(name, metadata, capacity, "test");
+    }
+
+    private static NodeFacts facts(NodeName name, Metadata metadata, Capacity capacity, String version) {
         return new NodeFacts(
                 name,
-                "test",
+                version,
                 FakeAgent.NOW,
                 capacity,
                 Resources.NONE,

@@ -269,7 +269,8 @@ public final class NodeMessageCodec {
                 rules.rootPath().orElse(null),
                 rules.signOut().orElse(null),
                 rules.ignoresWebSocketInput() ? true : null,
-                rules.keepAliveBytes() > 0 ? rules.keepAliveBytes() : null);
+                rules.keepAliveBytes() > 0 ? rules.keepAliveBytes() : null,
+                rules.sharedScripts().isEmpty() ? null : List.copyOf(rules.sharedScripts()));
     }
 
     static ProxyRules rules(Rules json) {
@@ -288,7 +289,8 @@ public final class NodeMessageCodec {
                 Optional.ofNullable(json.rootPath()),
                 Optional.ofNullable(json.signOut()),
                 Boolean.TRUE.equals(json.ignoresWebSocketInput()),
-                Optional.ofNullable(json.keepAliveBytes()).orElse(0));
+                Optional.ofNullable(json.keepAliveBytes()).orElse(0),
+                Set.copyOf(Optional.ofNullable(json.sharedScripts()).orElse(List.of())));
     }
 
     /// @throws IllegalArgumentException if the body is not valid JSON for the given type

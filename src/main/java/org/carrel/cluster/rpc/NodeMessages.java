@@ -63,7 +63,8 @@ public final class NodeMessages {
             @Nullable String rootPath,
             @Nullable String signOut,
             @Nullable Boolean ignoresWebSocketInput,
-            @Nullable Integer keepAliveBytes) {}
+            @Nullable Integer keepAliveBytes,
+            @Nullable List<String> sharedScripts) {}
 
     record PollJson(List<String> paths, String header, String value) {}
 

@@ -18,6 +18,8 @@ import java.util.Set;
 /// @param signOut the workload's own sign-out path. A POST request to this path signs the user out of Carrel
 /// @param ignoresWebSocketInput whether no WebSocket message counts as user input. The toolbar then reports the input
 /// @param keepAliveBytes the size up to which WebSocket data is a keep-alive message, and not user input
+/// @param sharedScripts the directories, without the session's prefix, whose scripts browsers may reuse in other
+///     sessions. These scripts must keep working after a redirect to another host (ADR 101)
 public record ProxyRules(
         Prefix prefix,
         Host host,
@@ -27,7 +29,8 @@ public record ProxyRules(
         Optional<String> rootPath,
         Optional<String> signOut,
         boolean ignoresWebSocketInput,
-        int keepAliveBytes) {
+        int keepAliveBytes,
+        Set<String> sharedScripts) {
     public enum Prefix {
         /// The proxy removes the path prefix `/s/<id>`, because the app expects to be served at `/`. Shiny
         /// would otherwise respond with 404.
@@ -70,12 +73,17 @@ public record ProxyRules(
     }
 
     public static final int MAX_WITHHELD_COOKIES = 32;
+    public static final int MAX_SCRIPT_DIRECTORIES = 16;
 
     public ProxyRules {
         withheld = Set.copyOf(withheld);
         require(
                 withheld.size() <= MAX_WITHHELD_COOKIES,
                 "at most " + MAX_WITHHELD_COOKIES + " cookies can be withheld from an app");
+        sharedScripts = Set.copyOf(sharedScripts);
+        require(
+                sharedScripts.size() <= MAX_SCRIPT_DIRECTORIES,
+                "at most " + MAX_SCRIPT_DIRECTORIES + " script directories are allowed");
     }
 
     public ProxyRules(
@@ -86,7 +94,7 @@ public record ProxyRules(
             Optional<Polls> polls,
             Optional<String> rootPath,
             Optional<String> signOut) {
-        this(prefix, host, marked, withheld, polls, rootPath, signOut, false, 0);
+        this(prefix, host, marked, withheld, polls, rootPath, signOut, false, 0, Set.of());
     }
 
     public ProxyRules(Prefix prefix, Host host, Optional<InputMarker> marked) {
@@ -109,16 +117,33 @@ public record ProxyRules(
                 rootPath,
                 Optional.empty(),
                 ignoresWebSocketInput,
-                keepAliveBytes);
+                keepAliveBytes,
+                sharedScripts);
     }
 
     /// Returns the rules for a workload whose automatic WebSocket messages cannot be distinguished from user input.
     public ProxyRules withoutWebSocketInput() {
-        return new ProxyRules(prefix, host, marked, withheld, polls, rootPath, signOut, true, keepAliveBytes);
+        return new ProxyRules(
+                prefix, host, marked, withheld, polls, rootPath, signOut, true, keepAliveBytes, sharedScripts);
     }
 
     public ProxyRules withKeepAliveBytes(int bytes) {
-        return new ProxyRules(prefix, host, marked, withheld, polls, rootPath, signOut, ignoresWebSocketInput, bytes);
+        return new ProxyRules(
+                prefix, host, marked, withheld, polls, rootPath, signOut, ignoresWebSocketInput, bytes, sharedScripts);
+    }
+
+    public ProxyRules withSharedScripts(String... directories) {
+        return new ProxyRules(
+                prefix,
+                host,
+                marked,
+                withheld,
+                polls,
+                rootPath,
+                signOut,
+                ignoresWebSocketInput,
+                keepAliveBytes,
+                Set.of(directories));
     }
 
     /// Returns whether this much WebSocket data from a browser counts as user input.

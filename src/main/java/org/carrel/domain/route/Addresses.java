@@ -27,6 +27,8 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     public static final String SERVICE_PREFIX = "/service/";
     /// The path prefix for WebSocket connections to TCP fronts.
     public static final String FRONT_PREFIX = "/rserve/";
+    /// The path prefix of the editors' shared scripts: on the `scriptHost`, or in path mode on the portal's host.
+    public static final String SCRIPT_PREFIX = RESERVED_PREFIX + "/scripts/";
 
     public Addresses {
         hosts = Set.copyOf(hosts);
@@ -45,7 +47,18 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     public boolean servesHost(String host) {
         return hosts.contains(host)
                 || originOf(host).isPresent()
-                || services.serviceAt(host).isPresent();
+                || services.serviceAt(host).isPresent()
+                || isScriptHost(host);
+    }
+
+    /// Returns the host name that serves shared scripts to sessions with their own host names. There is none below
+    /// `localhost`, because browsers treat each `<id>.localhost` as a separate site with a separate cache.
+    public Optional<String> scriptHost() {
+        return contentDomain.filter(domain -> domain.contains(".")).map(domain -> "carrel-scripts." + domain);
+    }
+
+    private boolean isScriptHost(String host) {
+        return scriptHost().filter(host::equals).isPresent();
     }
 
     /// Resolves a request URL to its destination. If a session or service has its own host name, its path on the
@@ -57,6 +70,8 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
     public Destination locate(String host, String authority, String path, String query) {
         Optional<SessionId> own = originOf(host);
         if (own.isPresent()) return onOwnOrigin(own.get(), path);
+        if (path.startsWith(SCRIPT_PREFIX) && (hosts.contains(host) ? !hasOwnOrigins(host) : isScriptHost(host)))
+            return new Destination.SharedScript(path.substring(SCRIPT_PREFIX.length()));
         if (!hosts.contains(host))
             return services.serviceAt(host)
                     .map(app -> onServiceHost(app, path))

@@ -51,6 +51,10 @@ public sealed interface Destination {
         }
     }
 
+    /// An editor's script at the address that all sessions share.
+    /// @param path the path after `Addresses.SCRIPT_PREFIX`
+    record SharedScript(String path) implements Destination {}
+
     /// @param location a path, or a scheme-relative URL such as `//host:port/path`
     record Redirect(int status, String location) implements Destination {}
 

@@ -6,6 +6,7 @@ import static org.carrel.gateway.http1.BadMessageException.bad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import org.carrel.base.http.Header;
 
 /// The header fields of one HTTP message, stored as offsets into a byte array. One event loop reuses the same instance
@@ -134,6 +135,23 @@ public final class HeaderFields {
         for (int n = 0; n < names.size(); n++)
             if (HttpChars.matchesIgnoreCase(bytes, nameStarts[i], nameEnds[i], names.get(n))) return true;
         return false;
+    }
+
+    boolean hasName(int i, String lowerCaseName) {
+        return HttpChars.matchesIgnoreCase(bytes, nameStarts[i], nameEnds[i], lowerCaseName);
+    }
+
+    public boolean has(String lowerCaseName) {
+        for (int i = 0; i < count; i++) if (hasName(i, lowerCaseName)) return true;
+        return false;
+    }
+
+    /// Returns the values of all fields with this name, in lower case and separated by commas.
+    public String joinedValues(String lowerCaseName) {
+        if (!has(lowerCaseName)) return "";
+        StringJoiner values = new StringJoiner(",");
+        for (int i = 0; i < count; i++) if (hasName(i, lowerCaseName)) values.add(value(i));
+        return values.toString().toLowerCase(java.util.Locale.ROOT);
     }
 
     /// Returns whether a field has this case-insensitive name and exactly this value.

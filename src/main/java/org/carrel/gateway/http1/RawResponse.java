@@ -110,7 +110,8 @@ public final class RawResponse {
         return chunked;
     }
 
-    long contentLength() {
+    /// Returns the content length, or -1 if the response has none.
+    public long contentLength() {
         return contentLength;
     }
 

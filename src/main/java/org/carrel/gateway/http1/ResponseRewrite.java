@@ -19,6 +19,8 @@ public final class ResponseRewrite {
     private static final List<String> CODE_TYPES =
             List.of("javascript", "ecmascript", "jscript", "livescript", "text/css");
 
+    private static final List<String> REPLACED_IF_COMPRESSED = List.of("etag", "accept-ranges");
+
     /// How a response is separated from the web origin that serves it. Source: HTML Living Standard, "Sandboxing".
     public enum Isolation {
         NONE(""),
@@ -50,21 +52,37 @@ public final class ResponseRewrite {
     /// @param close whether the client's connection closes after this response
     /// @param addedBytes the number of bytes that the gateway adds to the body
     public void write(RawResponse response, boolean close, int addedBytes, ByteArrayBuilder out) {
-        writeHead(response, out);
+        writeHead(response, false, out);
         writeFraming(response, addedBytes, out);
+        if (close) out.add(CLOSE);
+        out.add(CRLF);
+    }
+
+    /// Writes the head for a body that the gateway has compressed. The entity tag becomes weak and ranges are
+    /// not offered, because both refer to the app's own bytes. Source: RFC 9110 8.8.3.3 and 14.3.
+    public void writeCompressed(RawResponse response, boolean close, int length, ByteArrayBuilder out) {
+        writeHead(response, true, out);
+        HeaderFields fields = response.fields();
+        for (int i = 0; i < fields.count(); i++)
+            if (fields.hasName(i, "etag"))
+                out.add(fields.valueStartsWith(i, "\"") ? "ETag: W/" : "ETag: ")
+                        .add(fields.value(i))
+                        .add(CRLF);
+        out.add("Content-Encoding: gzip\r\nVary: Accept-Encoding\r\nAccept-Ranges: none\r\n");
+        out.add(LENGTH).add(Integer.toString(length)).add(CRLF);
         if (close) out.add(CLOSE);
         out.add(CRLF);
     }
 
     /// Writes an interim response with status 100, 102 or 103.
     public void writeInterim(RawResponse response, ByteArrayBuilder out) {
-        writeHead(response, out);
+        writeHead(response, false, out);
         out.add(CRLF);
     }
 
     /// @param protocol the protocol that the client and the app agreed on
     public void writeSwitch(RawResponse response, String protocol, ByteArrayBuilder out) {
-        writeHead(response, out);
+        writeHead(response, false, out);
         out.add(UPGRADE).add(protocol).add(CRLF).add(CRLF);
     }
 
@@ -76,7 +94,7 @@ public final class ResponseRewrite {
                     .add(CRLF);
     }
 
-    private void writeHead(RawResponse response, ByteArrayBuilder out) {
+    private void writeHead(RawResponse response, boolean compressed, ByteArrayBuilder out) {
         byte[] from = response.bytes();
         out.clear().add(VERSION).add(from, 9, 12).add(' ');
         out.add(from, response.reasonStart(), response.reasonEnd()).add(CRLF);
@@ -85,7 +103,7 @@ public final class ResponseRewrite {
         int runStart = -1;
         int runEnd = -1;
         for (int i = 0; i < fields.count(); i++) {
-            if (keeps(response, fields, i)) {
+            if (keeps(response, fields, i) && !(compressed && fields.isNamedAnyOf(i, REPLACED_IF_COMPRESSED))) {
                 if (runStart < 0) runStart = fields.lineStart(i);
                 runEnd = fields.lineEnd(i);
                 continue;

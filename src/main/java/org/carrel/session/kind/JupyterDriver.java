@@ -45,7 +45,8 @@ public final class JupyterDriver implements KindDriver {
 
     private static final String FUNCTIONS = String.join(
             "",
-            new TreeMap<>(BundledFiles.read("/session/kind/jupyter/", List.of("home.py", "startup.py", "terminal.py")))
+            new TreeMap<>(BundledFiles.read(
+                            "/session/kind/jupyter/", List.of("home.py", "startup.py", "settings.py", "terminal.py")))
                     .values());
     private static final String FIND_JUPYTER = "find-jupyter.sh";
     private static final Map<String, String> FIND_JUPYTER_FILES =
@@ -97,13 +98,14 @@ public final class JupyterDriver implements KindDriver {
     public ProxyRules rules() {
         // Send the public host name, because Jupyter compares it with the Referer and Origin headers.
         return new ProxyRules(
-                Prefix.KEEP,
-                Host.PUBLIC,
-                Optional.empty(),
-                Set.of(),
-                Optional.of(POLLS),
-                Optional.empty(),
-                Optional.empty());
+                        Prefix.KEEP,
+                        Host.PUBLIC,
+                        Optional.empty(),
+                        Set.of(),
+                        Optional.of(POLLS),
+                        Optional.empty(),
+                        Optional.empty())
+                .withSharedScripts("/static/lab/", "/static/notebook/", "/static/tree/", "/static/components/");
     }
 
     @Override
@@ -223,7 +225,8 @@ public final class JupyterDriver implements KindDriver {
                                 pythonLiteral(AppLocation.directory(app)),
                                 pythonLiteral(app.id().value()),
                                 isDirectoryKept(app))
-                + framing(app);
+                + framing(app)
+                + "compress_settings(server.tornado_settings)\n";
     }
 
     /// Returns a Python expression that says whether files in the app's directory outlive the session. The download

@@ -72,7 +72,8 @@ public final class RStudioDriver implements KindDriver {
                     Optional.of("X-RStudio-Root-Path"),
                     Optional.of("/auth-sign-out"))
             // An open terminal sends the message "b" every ten seconds (SessionConsoleProcessSocketPacket.cpp).
-            .withKeepAliveBytes(1);
+            .withKeepAliveBytes(1)
+            .withSharedScripts("/rstudio/");
 
     /// Requests the start page, which returns 200 if `rserver` accepts the credential and otherwise redirects to
     /// the sign-in page.

@@ -91,7 +91,10 @@ record MultiplexedEvents(PortalLinks links, Auth auth, Pages pages) {
                 pages.sessionResource(subRequest(request, head, beside.origin()), beside);
             case Destination.Portal _, Destination.InSession _, Destination.OfService _, Destination.AtFront _ ->
                 Answer.empty(404);
-            case Destination.ServiceResource _, Destination.Redirect _, Destination.Unroutable _ -> Answer.empty(404);
+            case Destination.ServiceResource _,
+                    Destination.SharedScript _,
+                    Destination.Redirect _,
+                    Destination.Unroutable _ -> Answer.empty(404);
         };
         return answer instanceof Answer.Events(var feed) ? Optional.of(feed) : Optional.empty();
     }

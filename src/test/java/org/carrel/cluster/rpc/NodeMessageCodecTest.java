@@ -39,7 +39,10 @@ class NodeMessageCodecTest {
 
     @Test
     void a_remote_gateway_learns_whether_websocket_messages_are_input() {
-        for (ProxyRules rules : List.of(ProxyRules.PLAIN, ProxyRules.PLAIN.withoutWebSocketInput()))
+        for (ProxyRules rules : List.of(
+                ProxyRules.PLAIN,
+                ProxyRules.PLAIN.withoutWebSocketInput(),
+                ProxyRules.PLAIN.withSharedScripts("/static/")))
             assertThat(NodeMessageCodec.rules(NodeMessageCodec.toJson(rules))).isEqualTo(rules);
     }
 

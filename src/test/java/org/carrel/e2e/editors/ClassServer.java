@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.e2e.NamespacePortForwarder;
+import org.carrel.e2e.PortalSignInSteps;
 import org.carrel.e2e.RunningCarrel;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
@@ -30,6 +33,9 @@ import org.carrel.web.api.SessionInfo;
 final class ClassServer implements AutoCloseable {
     /// The port of `--https none`, which the test also needs on its own loopback interface.
     private static final int PORT = 8080;
+
+    /// Browsers treat all hosts below this name as one site, as they do for a real domain but not for `localhost`.
+    private static final String DOMAIN = "sessions.localhost";
 
     private static final String SETTINGS = "/etc/carrel/carrel.yaml";
     /// A repository for R and pip that has the packages `own` and `course`.
@@ -50,6 +56,7 @@ final class ClassServer implements AutoCloseable {
                 machine.path(SETTINGS),
                 Files.readString(Path.of("examples/carrel.yaml"))
                         + "publishing: {cran: %1$s, pypi: %1$s}\n".formatted(REPOSITORY));
+        machine.run("echo 'CARREL_SESSIONS_DOMAIN=*." + DOMAIN + "' >>/etc/default/carrel");
         machine.run("carrel service install");
         machine.run("carrel setup --yes --https none --admin admin --no-cluster --install r,jupyter"
                 + (Editor.selected().contains(Editor.RSTUDIO) ? ",rstudio" : ""));
@@ -135,10 +142,37 @@ final class ClassServer implements AutoCloseable {
     /// Signs in with a new browser profile, and opens the editor.
     /// @param query the options, such as `?size=large`
     Sitting open(String user, Editor editor, Origin origin, String query) throws Exception {
-        Sitting sitting = Sitting.open(
-                browser, "http://" + origin.host + ":" + PORT + "/app/" + editor.app + query, user, editor);
-        assertThat(sitting.page.url()).contains(origin == Origin.OWN ? sitting.id + ".localhost" : "127.0.0.1");
+        Sitting sitting = Sitting.open(browser, link(editor, origin) + query, user, editor);
+        assertThat(sitting.page.url()).contains(origin == Origin.OWN ? sitting.id + "." + DOMAIN : "127.0.0.1");
         return sitting;
+    }
+
+    private static String link(Editor editor, Origin origin) {
+        return "http://" + origin.host + ":" + PORT + "/app/" + editor.app;
+    }
+
+    /// Runs two sessions in one new browser profile. No other page may be open.
+    /// @return for each session, the bytes that the browser received from the click to the first result
+    List<Long> measureTwoSessions(String user, Editor editor, Origin origin) throws Exception {
+        List<Long> bytes = new ArrayList<>();
+        try (Browser caching = Chromium.launchOffline(playwright)) {
+            BrowserContext profile = caching.newContext(new Browser.NewContextOptions().setLocale("en"));
+            profile.setDefaultTimeout((double) Sitting.TIMEOUT.toMillis());
+            while (bytes.size() < 2) {
+                Page page = profile.newPage();
+                page.navigate("http://" + origin.host + ":" + PORT);
+                if (bytes.isEmpty()) PortalSignInSteps.submit(page, user);
+                page.locator(":text('Jupyter'):visible").first().waitFor();
+                long before = forwarder.downloadedBytes();
+                page.navigate(link(editor, origin));
+                Sitting sitting = Sitting.awaitEditor(page, editor);
+                sitting.awaitFirstResult();
+                bytes.add(forwarder.downloadedBytes() - before);
+                profile.pages().forEach(Page::close);
+                stop(sitting.id);
+            }
+        }
+        return bytes;
     }
 
     /// Returns root's client for the REST API.

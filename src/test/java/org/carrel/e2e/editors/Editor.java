@@ -11,9 +11,13 @@ import java.util.stream.Stream;
 public enum Editor {
     JUPYTERLAB("jupyter", Language.PYTHON, "#jp-main-dock-panel .lm-TabBar-tab") {
         @Override
-        Page openTerminal(Page page) {
+        void prepare(Page page) {
             // JupyterLab asks for the kernel of a restored notebook that was never saved.
             page.addLocatorHandler(page.locator(".jp-Dialog:has-text('Select Kernel') .jp-mod-accept"), Locator::click);
+        }
+
+        @Override
+        Page openTerminal(Page page) {
             launch(page, "Start a new terminal session");
             return page;
         }
@@ -137,6 +141,9 @@ public enum Editor {
                         .toList()
                 : List.of(values());
     }
+
+    /// Prepares a page on which the editor has just loaded.
+    void prepare(Page page) {}
 
     /// @return the browser tab that has the terminal
     abstract Page openTerminal(Page page);

@@ -214,4 +214,23 @@ record EditorContractTest(Editor editor, Origin origin) {
         server.awaitEnd(id);
         assertThat(user.text("/api/v1/sessions/" + id + "/logs")).contains("mistyped");
     }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void a_second_session_takes_the_editors_scripts_from_the_browsers_cache() throws Exception {
+        sitting.close();
+        String user = "new." + userOf(editor, origin);
+        server.enroll(List.of(user));
+        server.configure(editor, "");
+        List<Long> bytes = server.measureTwoSessions(user, editor, origin);
+        System.out.println("downloaded editor=" + editor + " origin=" + origin + " bytes=" + bytes);
+        if (editor == Editor.JUPYTERLAB) assertThat(bytes.getFirst()).isLessThan(1_600_000);
+        long limit = switch (editor) {
+            case JUPYTERLAB -> 300_000;
+            case NOTEBOOK, RSTUDIO -> bytes.getFirst() / 2;
+            // VS Code's scripts are modules, which are compressed but cannot be shared (ADR 101).
+            case VSCODE -> 8_000_000;
+        };
+        assertThat(bytes.getLast()).isLessThan(limit);
+    }
 }

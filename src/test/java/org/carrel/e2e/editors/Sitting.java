@@ -57,9 +57,23 @@ public final class Sitting implements AutoCloseable {
         return withScreenshots(page, () -> {
             page.navigate(link);
             PortalSignInSteps.submit(page, user);
-            page.locator(editor.loaded).first().waitFor();
-            return new Sitting(page, editor);
+            return awaitEditor(page, editor);
         });
+    }
+
+    static Sitting awaitEditor(Page page, Editor editor) {
+        page.locator(editor.loaded).first().waitFor();
+        editor.prepare(page);
+        return new Sitting(page, editor);
+    }
+
+    /// Returns as soon as code has produced a result. JupyterLab's cell keeps running, because its debugger loads a
+    /// list of 76 kB at an unpredictable time after a cell has finished.
+    void awaitFirstResult() throws Exception {
+        Path result = newFile();
+        String code = editor.language.write(result.toString(), "6 * 7");
+        submit(editor == Editor.JUPYTERLAB ? code + "\n" + editor.language.waitFor(newFile()) : code);
+        read(result, code);
     }
 
     /// Returns an unused path that both the test and the sessions can create.

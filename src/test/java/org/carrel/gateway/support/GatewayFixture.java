@@ -25,6 +25,7 @@ import org.carrel.base.http.Handler;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
+import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.app.AppId;
@@ -93,6 +94,9 @@ public final class GatewayFixture implements AutoCloseable {
     private final AtomicLong ended = new AtomicLong();
     private final Map<SessionId, Session> replicas = new ConcurrentHashMap<>();
     private volatile ServiceAddresses services = ServiceAddresses.NONE;
+    private volatile Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.of("localhost"));
+    private volatile Map<NodeName, OtherNode> peers = Map.of();
+    private volatile Optional<byte[]> toolbar = Optional.empty();
     private volatile Admission gate = this::admit;
     private final AtomicLong stallNanos = new AtomicLong();
     private volatile Admission peerGate = this::admitOnRemoteNode;
@@ -128,7 +132,6 @@ public final class GatewayFixture implements AutoCloseable {
     }
 
     public GatewayFixture(GatewaySettings settings) throws IOException {
-        Addresses addresses = new Addresses(Set.of("localhost", "127.0.0.1"), Optional.of("localhost"));
         remoteNode = sessionLocation == SessionLocation.LOCAL
                 ? Optional.empty()
                 : Optional.of(RemoteNodeFixture.open(accessRequest -> peerGate.admit(accessRequest), new NoViews()));
@@ -210,6 +213,21 @@ public final class GatewayFixture implements AutoCloseable {
     public GatewayFixture withSite(Service as) {
         services = ServiceAddresses.of(
                 List.of(FakeAgent.app("site", "Site", Audience.EVERYBODY).asService(as)));
+        return this;
+    }
+
+    public GatewayFixture withDomain(String domain) {
+        addresses = new Addresses(addresses.hosts(), Optional.of(domain));
+        return this;
+    }
+
+    public GatewayFixture withPeer(OtherNode peer) {
+        peers = Map.of(peer.name(), peer);
+        return this;
+    }
+
+    public GatewayFixture withToolbar(byte[] script) {
+        toolbar = Optional.of(script);
         return this;
     }
 
@@ -425,6 +443,8 @@ public final class GatewayFixture implements AutoCloseable {
 
         @Override
         public Answer sessionResource(Request request, Destination.SessionResource place) {
+            if (place.path().equals("/bar.js") && toolbar.isPresent())
+                return Answer.of(200, "text/javascript", toolbar.get());
             return Answer.text(200, "beside " + place.path() + "\n");
         }
 
@@ -455,7 +475,7 @@ public final class GatewayFixture implements AutoCloseable {
     private final class NoViews implements Views {
         @Override
         public View current() {
-            return new View(ended.get(), Map.copyOf(replicas), Map.of(), List.of());
+            return new View(ended.get(), Map.copyOf(replicas), Map.of(), List.of(), peers);
         }
 
         @Override

@@ -299,7 +299,7 @@ public final class PortalPagesFixture implements AutoCloseable {
                 case Destination.ServiceResource beside ->
                     pages.serviceResource(authenticated(request, new Origin.OfService(beside.app())), beside);
                 case Destination.OfService service -> ofService(request, service);
-                case Destination.AtFront front -> Answer.text(426, "no page");
+                case Destination.AtFront _, Destination.SharedScript _ -> Answer.text(426, "no page");
                 case Destination.Redirect elsewhere -> Answer.redirect(elsewhere.status(), elsewhere.location());
                 case Destination.Unroutable nowhere -> Answer.text(nowhere.status(), nowhere.reason());
             };

@@ -1,0 +1,128 @@
+package org.carrel.gateway;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.zip.GZIPOutputStream;
+import org.carrel.base.Digests;
+import org.carrel.domain.session.SessionId;
+
+/// Compresses each distinct body once, and limits the memory for compression. All event loops share one instance.
+///
+/// The key is a digest that the gateway computes from the whole body. URLs and validators play no part, because a
+/// session can choose them freely (ADR 101).
+final class CompressionCache {
+    private static final long MAX_SESSION_BYTES = 16 << 20;
+    private static final long MAX_CACHED_BYTES = 64 << 20;
+    /// The approximate size of an entry without its content. Counting it also limits the number of entries.
+    private static final int ENTRY_BYTES = 256;
+
+    private final long maxReservedBytes;
+    private final long maxCachedBytes;
+    private final Map<SessionId, Long> reservations = new HashMap<>();
+    private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    /// Limits compression to one core. Event loops never take this lock.
+    private final Lock compressor = new ReentrantLock(true);
+    private long reservedBytes;
+    private long cachedBytes;
+
+    /// A compressed body, which stays in the cache until all of its readers have closed it. Slow clients
+    /// therefore cannot hold memory that the cache no longer counts.
+    final class Entry implements AutoCloseable {
+        final String digest;
+        final byte[] gzip;
+        private int readers;
+
+        private Entry(String digest, byte[] gzip) {
+            this.digest = digest;
+            this.gzip = gzip;
+        }
+
+        private long size() {
+            return (long) gzip.length + ENTRY_BYTES;
+        }
+
+        @Override
+        public void close() {
+            synchronized (CompressionCache.this) {
+                readers--;
+            }
+        }
+    }
+
+    CompressionCache(long heapBytes) {
+        this.maxReservedBytes = heapBytes / 8;
+        this.maxCachedBytes = Math.min(heapBytes / 16, MAX_CACHED_BYTES);
+    }
+
+    /// Reserves memory for a body that is about to be read. The caller must `release` a successful reservation.
+    synchronized boolean reserve(SessionId session, long bytes) {
+        long ofSession = reservations.getOrDefault(session, 0L) + bytes;
+        if (ofSession > MAX_SESSION_BYTES || reservedBytes + bytes > maxReservedBytes) return false;
+        reservations.put(session, ofSession);
+        reservedBytes += bytes;
+        return true;
+    }
+
+    synchronized void release(SessionId session, long bytes) {
+        reservations.computeIfPresent(session, (_, held) -> held == bytes ? null : held - bytes);
+        reservedBytes -= bytes;
+    }
+
+    /// Opens the body's entry, or returns empty if the cache has no room. This method blocks.
+    /// @param isGzip whether the app has already compressed the body
+    Optional<Entry> compress(byte[] body, boolean isGzip) {
+        MessageDigest sha = Digests.sha256();
+        // The same bytes are a different file if they are declared to be compressed.
+        sha.update((byte) (isGzip ? 1 : 0));
+        String digest = Base64.getUrlEncoder().withoutPadding().encodeToString(sha.digest(body));
+        Optional<Entry> known = open(digest);
+        if (known.isPresent()) return known;
+        compressor.lock();
+        try {
+            return open(digest).or(() -> add(new Entry(digest, isGzip ? body : gzip(body))));
+        } finally {
+            compressor.unlock();
+        }
+    }
+
+    synchronized Optional<Entry> open(String digest) {
+        Entry entry = entries.get(digest);
+        if (entry != null) entry.readers++;
+        return Optional.ofNullable(entry);
+    }
+
+    private synchronized Optional<Entry> add(Entry entry) {
+        long room = maxCachedBytes - entry.size();
+        if (room < 0) return Optional.empty();
+        for (Iterator<Entry> oldest = entries.values().iterator(); cachedBytes > room && oldest.hasNext(); ) {
+            Entry old = oldest.next();
+            if (old.readers > 0) continue;
+            oldest.remove();
+            cachedBytes -= old.size();
+        }
+        if (cachedBytes > room) return Optional.empty();
+        entries.put(entry.digest, entry);
+        cachedBytes += entry.size();
+        return open(entry.digest);
+    }
+
+    private static byte[] gzip(byte[] body) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(body.length / 3);
+        try (GZIPOutputStream out = new GZIPOutputStream(bytes, 16 * 1024)) {
+            out.write(body);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes.toByteArray();
+    }
+}
