@@ -24,6 +24,6 @@ node: {capacity: {memory: 80%, sessions: 40}}
 # Define apps here, or put each app in a subdirectory of apps/ next to this file; see docs/guide/apps.md.
 # apps:
 #   faithful: {kind: shiny, path: /srv/apps/faithful, title: Old Faithful, idle: 1h, groups: [stats]}
-#   notebook: {kind: jupyter, memory: 2G}
+#   notebook: {kind: jupyter}
 # A service with its own host name; see docs/guide/services.md.
 #   www: {kind: web, service: true, host: www.example.org, anonymous: true, command: [/srv/www/serve, "{socket}"]}

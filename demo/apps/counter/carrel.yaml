@@ -1,6 +1,6 @@
 title: Counter
 description: Keeps one counter in the R process and one in the page, so you can see whether either was restarted.
-memory: 400M
+memory-limit: 400M
 managers: [ben]
 choices:
   size:

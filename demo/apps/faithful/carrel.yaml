@@ -1,6 +1,6 @@
 title: Old Faithful
 description: An interactive histogram of geyser eruptions, computed in R.
-memory: 400M
+memory-limit: 400M
 # Managers can see who uses this app and schedule courses with it.
 managers: [ben]
 # Keep one warm session ready, so that the app opens immediately.

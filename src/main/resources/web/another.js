@@ -86,7 +86,7 @@ async function offer(app, machine, place) {
   try {
     const able = (await list("/nodes")).filter((/** @type {Machine} */ node) => node.state === "up" && node.apps?.includes(app.id) && node.maxSessions > 0);
     if (able.length < 2) return;
-    const words = (/** @type {Machine} */ node) => !facts().me?.admin ? node.name : t("another.load", { node: node.name, sessions: node.sessions, most: node.maxSessions, cpu: percent(node.cpuPercent) });
+    const words = (/** @type {Machine} */ node) => !facts().me?.admin ? node.name : t("another.load", { node: node.name, sessions: node.sessions - (node.sleepingSessions ?? 0), most: node.maxSessions, cpu: percent(node.cpuPercent) });
     machine.append(...able.map((/** @type {Machine} */ node) => h("option", { value: node.name }, words(node))));
     place.hidden = false;
   } catch {

@@ -3,15 +3,16 @@ import { h } from "./dom.js";
 import { bytes, decimal, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Machine a node from the API */
-/** @typedef {{ value: number, most: number, warm?: number, written: (amount: number) => string }} Level */
+/** @typedef {{ value: number, most: number, warm?: number, asleep?: number, written: (amount: number) => string }} Level */
 
 /**
  * @param {Machine} node
  * @return {Record<"sessions" | "memory" | "cpu", Level>}
  */
 export function levelsOf(node) {
+  const asleep = node.sleepingSessions ?? 0;
   return {
-    sessions: { value: node.sessions, most: node.maxSessions, warm: node.warmSessions, written: String },
+    sessions: { value: node.sessions - asleep, most: node.maxSessions, asleep, warm: node.warmSessions, written: String },
     memory: { value: node.committedMemoryBytes, most: node.capacityMemoryBytes, warm: node.warmMemoryBytes, written: bytes },
     cpu: { value: node.committedCpuMillis, most: node.capacityCpuMillis, warm: node.warmCpuMillis, written: (millis) => decimal(millis / 1000) },
   };
@@ -28,12 +29,12 @@ export function share({ value, most }) {
  * @param {Level} level
  * @param {string} [words] replaces the default label
  */
-export function gauge(name, { value, most, warm = 0, written }, words) {
+export function gauge(name, { value, most, warm = 0, asleep = 0, written }, words) {
   const amounts = words ?? `${written(value)} / ${written(most)}`;
   const ready = warm > 0 && t("admin.gauge.warm", { amount: written(warm) });
   const upTo = (/** @type {number} */ amount) => ({ min: "0", max: "1", value: share({ value: amount, most }).toFixed(3) });
   return [
-    h("span", {}, ready ? [written(value), h("span.soft", { title: ready }, ` + ${written(warm)}`), ` / ${written(most)}`] : amounts),
+    h("span", {}, ready ? [written(value), h("span.soft", { title: ready }, ` + ${written(warm)}`), ` / ${written(most)}`] : amounts, asleep > 0 && h("span.soft", {}, ` · ${t("admin.gauge.asleep", { amount: asleep })}`)),
     h(
       "span.level",
       {},

@@ -180,8 +180,8 @@ public final class AppReader {
                 section.value("title", AppReader::title).or(inferred::title).orElseGet(() -> titleOf(id));
         String description = description(section);
         Optional<String> category = category(section);
-        ResourceReader resources = ResourceReader.read(section, DEFAULT_DEMAND);
-        Resources demand = resources.demand(DEFAULT_DEMAND);
+        ResourceReader resources = ResourceReader.readApp(section, DEFAULT_DEMAND);
+        Resources demand = resources.appDemand(DEFAULT_DEMAND);
         IdlePolicy idle =
                 idle(section, section.has("visitors") ? IdlePolicy.WITH_VISITORS.after() : IdlePolicy.DEFAULT.after());
         Quota quota = QuotaReader.read(section);

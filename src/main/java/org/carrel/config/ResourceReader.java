@@ -23,9 +23,22 @@ record ResourceReader(
     /// The smallest CPU quota that the kernel supports, in thousandths of a core.
     private static final int MIN_CPU_LIMIT = 10;
 
+    /// Reads an app's own settings. Without `memory`, a `memory-limit` below the default also lowers the demand.
+    static ResourceReader readApp(SectionReader section, Resources defaults) {
+        ResourceReader read = parse(section, defaults);
+        read.checkLimits(section, read.appDemand(defaults));
+        return read;
+    }
+
     /// @param defaults the values to use for omitted settings
     static ResourceReader read(SectionReader section, Resources defaults) {
-        ResourceReader read = new ResourceReader(
+        ResourceReader read = parse(section, defaults);
+        read.checkLimits(section, read.demand(defaults));
+        return read;
+    }
+
+    private static ResourceReader parse(SectionReader section, Resources defaults) {
+        return new ResourceReader(
                 section.value("cpu", Quantities::cpuMillis),
                 section.has("memory")
                         ? Optional.of(section.bytes("memory", MIN_MEMORY, MAX_MEMORY, defaults.memoryBytes()))
@@ -35,21 +48,27 @@ record ResourceReader(
                         : Optional.empty(),
                 section.value("cpu-limit", ResourceReader::cpuLimit),
                 section.value("memory-limit", word -> word.equals(UNLIMITED) ? 0L : Quantities.bytes(word)));
-        Resources demand = read.demand(defaults);
-        if (read.memoryLimit.orElse(0L) > 0 && read.memoryLimit.get() < demand.memoryBytes())
+    }
+
+    private void checkLimits(SectionReader section, Resources demand) {
+        if (memoryLimit.orElse(0L) > 0 && memoryLimit.get() < demand.memoryBytes())
             section.error(
                     "memory-limit",
                     "must be at least as large as the `memory` setting (" + Quantities.format(demand.memoryBytes())
                             + "), which is the amount reserved for each session");
-        if (read.cpuLimit.orElse(0) > 0 && read.cpuLimit.get() < demand.cpuMillis())
+        if (cpuLimit.orElse(0) > 0 && cpuLimit.get() < demand.cpuMillis())
             section.error(
                     "cpu-limit",
                     "must be at least as large as the `cpu` setting, which is"
                             + " the number of cores reserved for each session");
-        return read;
     }
 
-    Resources demand(Resources defaults) {
+    Resources appDemand(Resources defaults) {
+        long limit = memoryLimit.filter(it -> it > 0).orElse(MAX_MEMORY);
+        return demand(new Resources(defaults.cpuMillis(), Math.clamp(limit, MIN_MEMORY, defaults.memoryBytes())));
+    }
+
+    private Resources demand(Resources defaults) {
         return new Resources(
                 cpuMillis.orElse(defaults.cpuMillis()),
                 memoryBytes.orElse(defaults.memoryBytes()),

@@ -89,6 +89,11 @@ public final class SettingsCheck {
         /// Returns the reason why sessions' memory limits cannot be enforced on this machine, if any.
         Optional<String> memoryLimitProblem();
 
+        /// Returns whether this machine has swap space for sleeping sessions.
+        default boolean hasSwap() {
+            return true;
+        }
+
         /// Returns the reason why this machine cannot keep users' loopback ports private, if any.
         Optional<String> privatePortsProblem();
 
@@ -177,6 +182,8 @@ public final class SettingsCheck {
                 summary = revision.run(settings, engineSummary).orElse(summary);
                 report = revision.report();
             }
+            summary += OvercommitCheck.summary(
+                    settings.node().capacity(), checks.memoryLimitProblem().isEmpty(), checks.hasSwap());
         }
         StringBuilder text = new StringBuilder(report.pretty());
         text.append(configuration.name()).append(": ");

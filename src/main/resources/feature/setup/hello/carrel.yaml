@@ -1,3 +1,3 @@
 title: Hello
 description: A first Shiny app.
-memory: 400M
+memory-limit: 400M

@@ -1,3 +1,2 @@
 kind: jupyter
 title: Jupyter
-memory: 1G

@@ -1,3 +1,2 @@
 kind: rstudio
 title: RStudio
-memory: 1G

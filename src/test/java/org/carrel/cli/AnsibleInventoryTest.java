@@ -117,6 +117,8 @@ class AnsibleInventoryTest {
                 0,
                 null,
                 null,
+                null,
+                0,
                 null);
     }
 }

@@ -175,6 +175,7 @@ class SettingsCheckTest {
                   node n1 provides 7372M of memory and 4.0 cores for at most 100 sessions
                   apps: tool (web)
                   audit log: state/audit/audit.jsonl
+                  sessions reserve the memory that they use, unless their app sets `memory`
                 """);
     }
 

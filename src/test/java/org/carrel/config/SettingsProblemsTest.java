@@ -154,10 +154,15 @@ class SettingsProblemsTest {
 
     @Test
     void the_memory_limit_cannot_be_below_the_reservation() {
-        assertThat(findings("apps: {a: {kind: web, memory-limit: 512M}, b: {kind: web, memory-limit: no}}"))
+        assertThat(findings("apps: {a: {kind: web, memory-limit: 512M, memory: 1G}, b: {kind: web, memory-limit: no}}"))
                 .containsExactly(
                         "carrel.yaml:1:37: error: apps.a.memory-limit must be at least as large as the `memory` setting (1G), which is the amount reserved for each session",
-                        "carrel.yaml:1:73: error: apps.b.memory-limit must be a size such as 512M or 2G, not \"no\"");
+                        "carrel.yaml:1:85: error: apps.b.memory-limit must be a size such as 512M or 2G, not \"no\"");
+    }
+
+    @Test
+    void a_low_memory_limit_needs_no_reservation() {
+        assertThat(findings("apps: {a: {kind: web, memory-limit: 512M}}")).isEmpty();
     }
 
     @Test

@@ -44,6 +44,7 @@ import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
@@ -132,7 +133,8 @@ class SettingsTest {
                                 new Settings.SignIn(directory.resolve("users"), List.of()),
                                 new Settings.Node(
                                         new NodeName("lab-1"),
-                                        new Capacity(new Resources(4000, (8L << 30) / 10 * 9), 100, 4)),
+                                        new Capacity(new Resources(4000, (8L << 30) / 10 * 9), 100, 4)
+                                                .withOvercommit(true)),
                                 new ClusterSettings(
                                         "carrel",
                                         directory.resolve("key"),
@@ -433,7 +435,7 @@ class SettingsTest {
                                                                         URI.create("/mellon/logout?ReturnTo=%2F")))))),
                                 new Settings.Node(
                                         new NodeName("n3"),
-                                        new Capacity(new Resources(1500, 4L << 30, 2), 40, 2),
+                                        new Capacity(new Resources(1500, 4L << 30, 2), 40, 2).withOvercommit(true),
                                         Map.of("gpu", "a100", "zone", "2"),
                                         Settings.Node.ALL_ROLES),
                                 new ClusterSettings(
@@ -507,21 +509,22 @@ class SettingsTest {
                                                         Optional.of("Statistics"),
                                                         Choices.NONE),
                                                 new App(
-                                                        new AppId("tool"),
-                                                        new KindId("web"),
-                                                        "Tool",
-                                                        "",
-                                                        Optional.empty(),
-                                                        List.of("python3", "-m", "http.server", "{port}"),
-                                                        Map.of(),
-                                                        AppReader.DEFAULT_DEMAND,
-                                                        Audience.EVERYBODY,
-                                                        new IdlePolicy(
+                                                                new AppId("tool"),
+                                                                new KindId("web"),
+                                                                "Tool",
+                                                                "",
                                                                 Optional.empty(),
-                                                                Duration.ofMinutes(2)
-                                                                        .plusSeconds(30),
-                                                                Optional.empty()),
-                                                        App.DEFAULT_START_TIMEOUT),
+                                                                List.of("python3", "-m", "http.server", "{port}"),
+                                                                Map.of(),
+                                                                AppReader.DEFAULT_DEMAND,
+                                                                Audience.EVERYBODY,
+                                                                new IdlePolicy(
+                                                                        Optional.empty(),
+                                                                        Duration.ofMinutes(2)
+                                                                                .plusSeconds(30),
+                                                                        Optional.empty()),
+                                                                App.DEFAULT_START_TIMEOUT)
+                                                        .withLaunching(Launching.ORDINARY.with(Guarantees.NONE)),
                                                 new App(
                                                                 new AppId("quick"),
                                                                 new KindId("shiny"),
@@ -535,6 +538,7 @@ class SettingsTest {
                                                                 IdlePolicy.DEFAULT,
                                                                 App.DEFAULT_START_TIMEOUT)
                                                         .withLaunching(Launching.ORDINARY
+                                                                .with(Guarantees.NONE)
                                                                 .withStartMode(StartMode.FORK)
                                                                 .withSeats(4)
                                                                 .with(new WarmSessionRules(
@@ -555,22 +559,26 @@ class SettingsTest {
                                                                 Optional.of(30),
                                                                 Optional.of(Duration.ofHours(20)))),
                                                 new App(
-                                                        new AppId("open"),
-                                                        new KindId("web"),
-                                                        "Open",
-                                                        "",
-                                                        Optional.empty(),
-                                                        List.of(),
-                                                        Map.of(),
-                                                        AppReader.DEFAULT_DEMAND,
-                                                        new Audience(Set.of(), Set.of(), Optional.of(new Visitors(20)))
-                                                                .embeddedIn(List.of("https://www.example.org")),
-                                                        new IdlePolicy(
-                                                                Optional.of(Duration.ofMinutes(15)),
-                                                                Duration.ofMinutes(5),
+                                                                new AppId("open"),
+                                                                new KindId("web"),
+                                                                "Open",
+                                                                "",
                                                                 Optional.empty(),
-                                                                true),
-                                                        App.DEFAULT_START_TIMEOUT),
+                                                                List.of(),
+                                                                Map.of(),
+                                                                AppReader.DEFAULT_DEMAND,
+                                                                new Audience(
+                                                                                Set.of(),
+                                                                                Set.of(),
+                                                                                Optional.of(new Visitors(20)))
+                                                                        .embeddedIn(List.of("https://www.example.org")),
+                                                                new IdlePolicy(
+                                                                        Optional.of(Duration.ofMinutes(15)),
+                                                                        Duration.ofMinutes(5),
+                                                                        Optional.empty(),
+                                                                        true),
+                                                                App.DEFAULT_START_TIMEOUT)
+                                                        .withLaunching(Launching.ORDINARY.with(Guarantees.NONE)),
                                                 new App(
                                                                 new AppId("there"),
                                                                 new KindId("web"),
@@ -583,6 +591,7 @@ class SettingsTest {
                                                                 Audience.EVERYBODY,
                                                                 IdlePolicy.DEFAULT,
                                                                 App.DEFAULT_START_TIMEOUT)
+                                                        .withLaunching(Launching.ORDINARY.with(Guarantees.NONE))
                                                         .withSource(new Source(
                                                                 "https://git.example.org/a.git",
                                                                 COMMIT,
@@ -680,6 +689,7 @@ class SettingsTest {
                                         new Audience(Set.of(new UserId("ben")), Set.of("staff")),
                                         Optional.of(new Visitors(20)),
                                         new Resources(50, 512L << 20),
+                                        true,
                                         Optional.of(2L << 30),
                                         Optional.of(6L << 30),
                                         Duration.ofMinutes(2),

@@ -430,6 +430,8 @@ final class PortalSampleData {
                 3500,
                 null,
                 null,
+                null,
+                0,
                 null));
     }
 

@@ -19,6 +19,7 @@ import org.carrel.cluster.view.Guest;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode.Hint;
 import org.carrel.cluster.view.OtherNode.SessionHint;
+import org.carrel.cluster.view.OvercommitJson;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
@@ -116,13 +117,14 @@ final class NodeGossip {
             double load1,
             Map<String, Double> watches,
             String homes,
-            @Nullable Integer gpus) {
-
+            @Nullable Integer gpus,
+            @Nullable Integer asleep,
+            @Nullable OvercommitJson overcommit) {
         /// Returns whether the two loads are so similar that no update is needed. Counts must be equal.
         /// Measurements may differ slightly, because they fluctuate even on an idle machine.
         boolean isSimilarTo(Load other) {
-            return cpuMillis == other.cpuMillis
-                    && memoryBytes == other.memoryBytes
+            return hasSimilarCharges(other)
+                    && orZero(asleep) == orZero(other.asleep)
                     && sessions == other.sessions
                     && starting == other.starting
                     && queued == other.queued
@@ -134,6 +136,12 @@ final class NodeGossip {
                     && isSimilarTo(watches, other.watches)
                     && homes.equals(other.homes)
                     && orZero(gpus) == orZero(other.gpus);
+        }
+
+        /// Measured charges change all the time, and can wait for the next regular update.
+        private boolean hasSimilarCharges(Load other) {
+            if (overcommit != null) return Math.abs(memoryBytes - other.memoryBytes) < memoryTotalBytes / 100;
+            return cpuMillis == other.cpuMillis && memoryBytes == other.memoryBytes;
         }
 
         private static boolean isSimilarTo(Map<String, Double> phis, Map<String, Double> others) {
@@ -211,9 +219,9 @@ final class NodeGossip {
                 details.incompleteApps().stream().map(AppId::value).sorted().toList());
     }
 
-    /// Treats a missing GPU count as zero. Older nodes do not report GPUs.
-    private static int orZero(@Nullable Integer gpus) {
-        return gpus == null ? 0 : gpus;
+    /// Treats a count that older nodes do not report as zero.
+    private static int orZero(@Nullable Integer count) {
+        return count == null ? 0 : count;
     }
 
     private static Load load(NodeFacts facts, NodeDetails details, Map<NodeId, Double> watches, long beat) {
@@ -233,7 +241,9 @@ final class NodeGossip {
                 facts.load1(),
                 phis,
                 details.homes(),
-                facts.committed().gpus());
+                facts.committed().gpus(),
+                facts.asleep(),
+                OvercommitJson.of(facts.overcommit()));
     }
 
     private static GuestList guestList(List<Guest> guests) {
@@ -325,7 +335,9 @@ final class NodeGossip {
                                 entry.since(),
                                 entry.working(),
                                 Optional.of(entry.project()).filter(it -> !it.isEmpty())))
-                        .toList());
+                        .toList(),
+                orZero(load.asleep()),
+                OvercommitJson.read(load.overcommit()));
         Set<AppId> apps = new HashSet<>();
         for (String app : about.apps()) apps.add(new AppId(app));
         List<SessionHint> sessions = new ArrayList<>();

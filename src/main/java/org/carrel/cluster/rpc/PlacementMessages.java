@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.carrel.cluster.rpc.NodeMessages.EndJson;
 import org.carrel.cluster.rpc.NodeMessages.Key;
 import org.carrel.cluster.rpc.NodeMessages.SessionJson;
+import org.carrel.cluster.view.OvercommitJson;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
@@ -332,7 +333,8 @@ final class PlacementMessages {
             int queued,
             @Nullable Integer gpus,
             @Nullable Integer committedGpus,
-            @Nullable String engine) {
+            @Nullable String engine,
+            @Nullable OvercommitJson overcommit) {
         static LoadJson of(NodeLoad load) {
             return new LoadJson(
                     load.capacity().total().cpuMillis(),
@@ -346,7 +348,8 @@ final class PlacementMessages {
                     load.queued(),
                     NodeMessageCodec.zeroToNull(load.capacity().total().gpus()),
                     NodeMessageCodec.zeroToNull(load.committed().gpus()),
-                    load.capacity().engine().orElse(null));
+                    load.capacity().engine().orElse(null),
+                    OvercommitJson.of(load.overcommit()));
         }
 
         NodeLoad load() {
@@ -359,7 +362,8 @@ final class PlacementMessages {
                     new Resources(committedCpuMillis, committedMemoryBytes, NodeMessageCodec.nullToZero(committedGpus)),
                     live,
                     starting,
-                    queued);
+                    queued,
+                    OvercommitJson.read(overcommit));
         }
     }
 

@@ -137,7 +137,8 @@ public record App(
     }
 
     public Guarantees guarantees() {
-        return launching.guarantees();
+        // Carrel can neither measure nor cap the sessions of a server that it did not start.
+        return attachment.isPresent() ? Guarantees.ALL : launching.guarantees();
     }
 
     /// Returns the resource limits of one session. A limit is never lower than the reservation.

@@ -57,7 +57,11 @@ public final class SleepRules {
 
     /// Returns whether more memory may go to swap. The last twentieth is left to the kernel.
     public static boolean hasRoom(SwapSpace swap) {
-        return swap.freeBytes() > swap.totalBytes() / 20;
+        return roomBytes(swap) > 0;
+    }
+
+    public static long roomBytes(SwapSpace swap) {
+        return Math.max(0, swap.freeBytes() - swap.totalBytes() / 20);
     }
 
     /// Returns the sessions that lose their extended timeout so that a tenth of the swap space becomes free. These

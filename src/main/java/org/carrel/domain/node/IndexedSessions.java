@@ -25,7 +25,8 @@ final class IndexedSessions {
             Collections.nCopies(Group.values().length, LinkedTrie.empty()),
             HashTrie.empty(),
             HashTrie.empty(),
-            new Steady(0, Resources.NONE));
+            HashTrie.empty(),
+            new Steady(0, 0, Resources.NONE));
 
     /// A subset of the sessions, in the order in which they entered it.
     enum Group {
@@ -55,17 +56,18 @@ final class IndexedSessions {
     }
 
     /// The totals of the sessions that are ready and in use. Seats are not counted.
-    record Steady(int count, Resources demand) {
-        Steady plus(Entry entry) {
-            return counts(entry)
-                    ? new Steady(count + 1, demand.plus(entry.session().demand()))
-                    : this;
+    /// @param asleep how many of the `count` sessions sleep
+    record Steady(int count, int asleep, Resources charge) {
+        Steady plus(Entry entry, Resources amount) {
+            return counts(entry) ? new Steady(count + 1, asleep + sleepers(entry), charge.plus(amount)) : this;
         }
 
-        Steady minus(Entry entry) {
-            return counts(entry)
-                    ? new Steady(count - 1, demand.minus(entry.session().demand()))
-                    : this;
+        Steady minus(Entry entry, Resources amount) {
+            return counts(entry) ? new Steady(count - 1, asleep - sleepers(entry), charge.minus(amount)) : this;
+        }
+
+        private static int sleepers(Entry entry) {
+            return entry.session().isAsleep() ? 1 : 0;
         }
 
         private static boolean counts(Entry entry) {
@@ -77,16 +79,20 @@ final class IndexedSessions {
     private final List<LinkedTrie<SessionId, Entry>> groups;
     private final HashTrie<SessionKey, List<SessionId>> liveByKey;
     private final HashTrie<SessionId, List<SessionId>> seatsBySharedSession;
+    /// The charges are kept apart from the sessions, so that a measurement sends no session updates to other nodes.
+    private final HashTrie<SessionId, Resources> charges;
     private final Steady steady;
 
     private IndexedSessions(
             List<LinkedTrie<SessionId, Entry>> groups,
             HashTrie<SessionKey, List<SessionId>> liveByKey,
             HashTrie<SessionId, List<SessionId>> seatsBySharedSession,
+            HashTrie<SessionId, Resources> charges,
             Steady steady) {
         this.groups = groups;
         this.liveByKey = liveByKey;
         this.seatsBySharedSession = seatsBySharedSession;
+        this.charges = charges;
         this.steady = steady;
     }
 
@@ -106,6 +112,18 @@ final class IndexedSessions {
 
     Steady steady() {
         return steady;
+    }
+
+    /// Returns what the session counts against the node's capacity.
+    Resources chargeOf(Entry entry) {
+        return charges.getOrDefault(entry.session().id(), entry.session().demand());
+    }
+
+    IndexedSessions withCharge(SessionId id, Resources charge) {
+        Entry entry = get(id);
+        if (entry == null || chargeOf(entry).equals(charge)) return this;
+        Steady next = steady.minus(entry, chargeOf(entry)).plus(entry, charge);
+        return new IndexedSessions(groups, liveByKey, seatsBySharedSession, charges.with(id, charge), next);
     }
 
     Optional<Entry> liveOf(SessionKey key) {
@@ -142,12 +160,13 @@ final class IndexedSessions {
                     after.filter(group::includes).isPresent()
                             ? members(group).with(id, after.get())
                             : members(group).without(id));
-        Steady others = before.map(steady::minus).orElse(steady);
+        Steady others = before.map(it -> steady.minus(it, chargeOf(it))).orElse(steady);
         return new IndexedSessions(
                 nextGroups,
                 move(liveByKey, id, liveKey(before), liveKey(after)),
                 move(seatsBySharedSession, id, occupiedSession(before), occupiedSession(after)),
-                after.map(others::plus).orElse(others));
+                after.isPresent() ? charges : charges.without(id),
+                after.map(it -> others.plus(it, chargeOf(it))).orElse(others));
     }
 
     private static <K> HashTrie<K, List<SessionId>> move(

@@ -38,7 +38,7 @@ final class NodeChange {
         this.rules = before.rules;
         this.epoch = before.epoch();
         this.now = now;
-        this.sessions = new SessionTransitions(before.rules, before.entries, before.guests, now);
+        this.sessions = new SessionTransitions(before, now);
         this.seats = new SeatTransitions(sessions, before.rules, now);
         this.grantedRequests = before.grantedRequests;
         this.withdrawn = before.withdrawn;
@@ -85,6 +85,7 @@ final class NodeChange {
             case NodeEvent.Asleep(var id, var sleep) -> sessions.recordSleep(id, Optional.of(sleep));
             case NodeEvent.Awake(var id) -> sessions.recordSleep(id, Optional.empty());
             case NodeEvent.GuestsMeasured(var guests) -> sessions.guests(guests);
+            case NodeEvent.UseMeasured measured -> sessions.onUseMeasured(measured);
             case NodeEvent.Drain(var on) -> draining = on;
             case NodeEvent.Tick() -> {}
         }
@@ -107,6 +108,7 @@ final class NodeChange {
                         tokens,
                         queue,
                         sessions.guests(),
+                        sessions.overcommit(),
                         draining),
                 answer,
                 sessions.effects());
@@ -135,13 +137,13 @@ final class NodeChange {
         if (withdrawn.containsKey(request)) return new NodeAnswer.Withdrawn();
         if (draining) return new NodeAnswer.Draining();
         if (seats.findFreeSeat(start).isPresent()) return grant(start, request);
-        Resources demand = start.app().demand();
-        Optional<String> never = Shortage.permanent(rules, demand);
+        Optional<String> never = Shortage.permanent(rules, start.app().demand());
         if (never.isPresent()) return new NodeAnswer.Impossible(never.get());
         NodeLoad load = sessions.load(start.key());
-        Optional<String> shortage = Shortage.of(rules, demand, load)
+        Resources charge = load.charge(start.app());
+        Optional<String> shortage = Shortage.of(rules, charge, load.withIdleAsleep())
                 .map(sessions.guests()::explain)
-                .or(() -> heldForOthers(request, demand, waited));
+                .or(() -> heldForOthers(request, charge, waited));
         if (shortage.isPresent()) return new NodeAnswer.Full(shortage.get(), rules.retryAfter());
         return grant(start, request);
     }

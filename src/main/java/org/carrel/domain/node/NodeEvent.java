@@ -1,6 +1,7 @@
 package org.carrel.domain.node;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -72,7 +73,11 @@ public sealed interface NodeEvent {
             FencingToken token,
             Optional<Duration> waited,
             Duration retryInterval)
-            implements NodeEvent {}
+            implements NodeEvent {
+        public Query withDemand(Resources other) {
+            return new Query(key, other, requestId, requester, token, waited, retryInterval);
+        }
+    }
 
     /// A start request from another node, which follows an earlier `Query`.
     /// @param token the token that was sent in the query
@@ -137,6 +142,14 @@ public sealed interface NodeEvent {
 
     /// Reports the latest resource usage of the users who work on this node without going through Carrel.
     record GuestsMeasured(Guests guests) implements NodeEvent {}
+
+    /// Reports what the sessions use. From the first of these events on, the node admits sessions by their use.
+    /// @param charges the charges of the sessions that could be measured
+    record UseMeasured(Map<SessionId, Resources> charges, Overcommit overcommit) implements NodeEvent {
+        public UseMeasured {
+            charges = Map.copyOf(charges);
+        }
+    }
 
     /// The owner asked to keep the session running.
     record Extend(SessionId id, Owner by) implements NodeEvent {}

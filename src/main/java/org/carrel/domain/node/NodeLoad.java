@@ -1,21 +1,69 @@
 package org.carrel.domain.node;
 
+import java.util.Optional;
+import org.carrel.domain.app.App;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.Resources;
 
 /// The load of a node. The load includes sessions that are reserved but not yet running. Otherwise a node with many
 /// queued sessions would appear empty.
-/// @param committed the total demand of all reserved, starting, ready and draining sessions
-/// @param live the number of those sessions
+/// @param committed the total charge of all reserved, starting, ready and draining sessions
+/// @param live the number of those sessions that are awake
 /// @param starting the number of sessions that are starting
 /// @param queued the number of sessions that are waiting to start
-public record NodeLoad(Capacity capacity, Resources committed, int live, int starting, int queued) {
+/// @param overcommit present if the node charges sessions by their use. Otherwise a session's charge is its demand
+public record NodeLoad(
+        Capacity capacity, Resources committed, int live, int starting, int queued, Optional<Overcommit> overcommit) {
     private static final long FULL_UTILIZATION = 1_000_000;
 
-    /// Returns whether one more session with this demand fits, ignoring requests that are waiting for capacity.
-    public boolean fits(Resources demand) {
-        return live < capacity.sessions()
-                && capacity.counted(demand).fitsIn(capacity.total().minus(committed));
+    public NodeLoad(Capacity capacity, Resources committed, int live, int starting, int queued) {
+        this(capacity, committed, live, starting, queued, Optional.empty());
+    }
+
+    /// Returns what this node charges for a new session of the app.
+    public Resources charge(AppId app, Resources demand, Guarantees guarantees) {
+        return overcommit
+                .map(it -> it.estimates().charge(app, demand, guarantees))
+                .orElse(demand);
+    }
+
+    public Resources charge(App app) {
+        return charge(app.id(), app.demand(), app.guarantees());
+    }
+
+    /// Returns whether one more session with this charge fits, if necessary after idle sessions have gone to sleep.
+    /// Requests that are waiting for capacity are ignored.
+    public boolean fits(Resources charge) {
+        NodeLoad load = withIdleAsleep();
+        return load.live < capacity.sessions()
+                && capacity.counted(charge).fitsIn(capacity.total().minus(load.committed));
+    }
+
+    /// Returns the load that remains when all idle sessions sleep.
+    public NodeLoad withIdleAsleep() {
+        return overcommit
+                .map(it -> minus(it.idleSessions(), it.reclaimable()).withIdleAwake())
+                .orElse(this);
+    }
+
+    /// Returns this load for a session that may not put others to sleep.
+    public NodeLoad withIdleAwake() {
+        return with(overcommit.map(it -> Overcommit.of(it.estimates())));
+    }
+
+    /// Returns the load of this node without any sessions.
+    public NodeLoad emptied() {
+        return new NodeLoad(capacity, Resources.NONE, 0, 0, 0, overcommit).withIdleAwake();
+    }
+
+    NodeLoad with(Optional<Overcommit> other) {
+        return new NodeLoad(capacity, committed, live, starting, queued, other);
+    }
+
+    public boolean exceedsCapacity() {
+        return live > capacity.sessions() || !committed.fitsIn(capacity.total());
     }
 
     /// Returns whether a session with this demand would fit if the node were empty.
@@ -25,12 +73,22 @@ public record NodeLoad(Capacity capacity, Resources committed, int live, int sta
 
     /// Returns the load after adding one session with this demand.
     public NodeLoad plus(Resources demand) {
-        return new NodeLoad(capacity, committed.plus(capacity.counted(demand)), live + 1, starting, queued);
+        return plus(1, demand);
+    }
+
+    public NodeLoad plus(int sessions, Resources charge) {
+        return new NodeLoad(
+                capacity, committed.plus(capacity.counted(charge)), live + sessions, starting, queued, overcommit);
     }
 
     /// Returns the load after a running session with this demand has ended.
     public NodeLoad minus(Resources demand) {
-        return new NodeLoad(capacity, committed.minus(capacity.counted(demand)), live - 1, starting, queued);
+        return minus(1, demand);
+    }
+
+    NodeLoad minus(int sessions, Resources charge) {
+        return new NodeLoad(
+                capacity, committed.minus(capacity.counted(charge)), live - sessions, starting, queued, overcommit);
     }
 
     /// Returns the utilization of the scarcest resource after adding a session with this demand. The resources are

@@ -37,7 +37,7 @@ import org.carrel.domain.user.Owner.Role;
 /// These invariants hold after every event (see `NodeStateTest`):
 ///
 /// - The reserved, starting, ready and draining sessions that this node granted fit within its capacity. Guests use
-///   part of the remainder.
+///   part of the remainder. Sessions that are charged by their use can outgrow the capacity, and then none starts.
 /// - No key has two live sessions.
 /// - At most `capacity.starts()` sessions start concurrently, in order of arrival.
 /// - An ended session never becomes live again.
@@ -169,6 +169,7 @@ public final class NodeState {
     /// use.
     final FairQueue<Resources> queue;
     final Guests guests;
+    final Optional<Overcommit> overcommit;
     private final long epoch;
     private final boolean draining;
 
@@ -181,6 +182,7 @@ public final class NodeState {
             FencingTokens tokens,
             FairQueue<Resources> queue,
             Guests guests,
+            Optional<Overcommit> overcommit,
             boolean draining) {
         this.rules = rules;
         this.epoch = epoch;
@@ -190,6 +192,7 @@ public final class NodeState {
         this.tokens = tokens;
         this.queue = queue;
         this.guests = guests;
+        this.overcommit = overcommit;
         this.draining = draining;
     }
 
@@ -205,6 +208,7 @@ public final class NodeState {
                 FencingTokens.NONE,
                 new FairQueue<>(MAX_WAITERS, Duration.ofMillis(600)),
                 Guests.NONE,
+                Optional.empty(),
                 false);
     }
 
@@ -282,6 +286,11 @@ public final class NodeState {
         return entries.steady().count() + countUnsteady(NodeState::isInUse);
     }
 
+    /// Returns how many of the sessions in use sleep.
+    public int asleep() {
+        return entries.steady().asleep();
+    }
+
     public int starting() {
         return countUnsteady(entry ->
                 entry.state() instanceof Starting && entry.state().queue().isEmpty());
@@ -300,7 +309,7 @@ public final class NodeState {
     /// Returns the load with which a user's new session competes. People who work on the node without Carrel count
     /// toward this load. Warm sessions do not count, because they can be evicted.
     public NodeLoad load() {
-        return new SessionTransitions(rules, entries, guests, Instant.EPOCH).usersLoad();
+        return new SessionTransitions(this, Instant.EPOCH).usersLoad();
     }
 
     public long epoch() {

@@ -47,16 +47,18 @@ final class SessionTransitions {
     private final NodeRules rules;
     private final Instant now;
     private Guests guests;
+    private Optional<Overcommit> overcommit;
 
     private IndexedSessions entries;
 
     private final List<NodeEffect> effects = new ArrayList<>();
 
-    SessionTransitions(NodeRules rules, IndexedSessions before, Guests guests, Instant now) {
-        this.rules = rules;
+    SessionTransitions(NodeState before, Instant now) {
+        this.rules = before.rules;
         this.now = now;
-        this.entries = before;
-        this.guests = guests;
+        this.entries = before.entries;
+        this.guests = before.guests;
+        this.overcommit = before.overcommit;
     }
 
     IndexedSessions entries() {
@@ -75,6 +77,23 @@ final class SessionTransitions {
         guests = measured;
     }
 
+    Optional<Overcommit> overcommit() {
+        return overcommit;
+    }
+
+    /// Updates the charges, and stops warm sessions if the node is now over its capacity. Queued sessions get the
+    /// new estimates, so a crowd that was admitted on a low estimate starts only as far as it fits.
+    void onUseMeasured(NodeEvent.UseMeasured measured) {
+        overcommit = Optional.of(measured.overcommit());
+        NodeLoad load = usersLoad();
+        for (Entry entry : entries.in(Group.UNSTEADY))
+            if (entry.state() instanceof Reserved && entry.app().isPresent())
+                entries = entries.withCharge(
+                        entry.session().id(), load.charge(entry.app().get()));
+        measured.charges().forEach((id, charge) -> entries = entries.withCharge(id, charge));
+        stopWarmUntil(it -> !it.exceedsCapacity());
+    }
+
     Optional<Session> session(SessionId id) {
         return Optional.ofNullable(entries.get(id)).map(Entry::session);
     }
@@ -86,24 +105,28 @@ final class SessionTransitions {
     /// Returns the load that a new session with this key competes with. Warm sessions do not count against a user's
     /// session, because they can be evicted.
     NodeLoad load(SessionKey key) {
-        return key.owner().is(Role.WARM) ? load(_ -> true, guests) : usersLoad();
+        return key.owner().is(Role.WARM)
+                ? load(_ -> true, guests).with(overcommit).withIdleAwake()
+                : usersLoad();
     }
 
     NodeLoad usersLoad() {
-        return load(NodeState::isInUse, guests);
+        NodeLoad users = load(NodeState::isInUse, guests);
+        return users.with(overcommit.map(
+                it -> it.withWarm(load(NodeState::stays, guests).committed().minus(users.committed()))));
     }
 
     /// @param counted selects among the unsteady sessions. Sessions that are ready and in use always count
     private NodeLoad load(Predicate<Entry> counted, Guests beside) {
         Resources committed =
-                beside.usage().plus(rules.capacity().counted(entries.steady().demand()));
-        int live = beside.number() + entries.steady().count();
+                beside.usage().plus(rules.capacity().counted(entries.steady().charge()));
+        int live = beside.number() + entries.steady().count() - entries.steady().asleep();
         int starting = 0;
         int queued = 0;
         for (Entry entry : entries.in(Group.UNSTEADY)) {
             if (entry.isSeat() || !counted.test(entry)) continue;
             live++;
-            committed = committed.plus(rules.capacity().counted(entry.session().demand()));
+            committed = committed.plus(rules.capacity().counted(entries.chargeOf(entry)));
             if (entry.holdsStartSlot()) starting++;
             if (entry.state() instanceof Reserved) queued++;
         }
@@ -141,20 +164,21 @@ final class SessionTransitions {
         return Optional.of(session);
     }
 
-    /// Stops warm sessions, newest first, until a new session with this demand fits. The new session waits until
-    /// the stopped sessions have exited.
-    private void makeRoom(Resources demand) {
+    /// Stops warm sessions, newest first, until the load is low enough. A new session waits until the stopped
+    /// sessions have exited.
+    private void stopWarmUntil(Predicate<NodeLoad> isLowEnough) {
         for (Entry entry : List.copyOf(entries.in(Group.UNSTEADY)).reversed()) {
-            if (load(NodeState::stays, guests).fits(demand)) return;
-            if (!NodeState.isInUse(entry) && NodeState.stays(entry))
-                stop(entry.session().id(), EVICTED);
+            if (NodeState.isInUse(entry) || !NodeState.stays(entry)) continue;
+            if (isLowEnough.test(load(NodeState::stays, guests))) return;
+            stop(entry.session().id(), EVICTED);
         }
     }
 
     /// Reserves capacity for a new session and adds the session to the start queue.
     private Session reserve(NodeEvent.Start start) {
         SessionId id = requireUnused(start.newId());
-        makeRoom(start.app().demand());
+        Resources charge = usersLoad().charge(start.app());
+        stopWarmUntil(load -> load.fits(charge));
         Reserved reserved = new Reserved(now.plus(rules.reservationTimeout()), 0);
         App app = start.app();
         Session session = new Session(
@@ -171,6 +195,7 @@ final class SessionTransitions {
                 .boundTo(start.account())
                 .withPublishedApp(app);
         put(new Entry(session, app.startTimeout(), Optional.of(app), Optional.empty()));
+        entries = entries.withCharge(id, charge);
         settle();
         return session(id).orElseThrow();
     }
@@ -347,7 +372,7 @@ final class SessionTransitions {
         for (Entry entry : entries.in(Group.UNSTEADY)) {
             switch (entry.state()) {
                 case Reserved(var expires, var ahead) -> {
-                    if (isPast(expires)) end(entry, expired(ahead), Optional.empty());
+                    if (isPast(expires)) end(entry, expired(entry, ahead), Optional.empty());
                 }
                 case Starting(var deadline, var workload, var fetched, var _) when entry.waitsForShared() -> {
                     // The seat is waiting for its shared session, whose deadline applies instead.
@@ -370,7 +395,10 @@ final class SessionTransitions {
         }
     }
 
-    private End expired(int ahead) {
+    private End expired(Entry entry, int ahead) {
+        if (!isThereRoom(entries.chargeOf(entry)))
+            return new End.Failed(
+                    "the session could not start, because the server stayed full; try again later", List.of());
         return new End.Failed(
                 "the session timed out after " + DurationFormat.format(rules.reservationTimeout())
                         + " in the start queue: "
@@ -402,7 +430,7 @@ final class SessionTransitions {
         for (Entry entry : entries.in(Group.UNSTEADY)) {
             if (free <= 0) return;
             if (!(entry.state() instanceof Reserved reserved) || entry.app().isEmpty()) continue;
-            if (!isThereRoom(entry.session().demand())) return;
+            if (!isThereRoom(entries.chargeOf(entry))) return;
             Entry starting = entry.in(reserved.start(now.plus(entry.startTimeout())))
                     .with(GpuAssignment.choose(
                             entry.session().demand().gpus(), rules.gpus(), entries.in(Group.WITH_GPUS)));
@@ -412,7 +440,8 @@ final class SessionTransitions {
         }
     }
 
-    /// Returns whether the demand fits now. Evicted warm sessions use capacity until they have exited.
+    /// Returns whether the demand fits now. Evicted warm sessions use capacity until they have exited, and idle
+    /// sessions until their memory is in swap.
     private boolean isThereRoom(Resources demand) {
         return load(entry -> !(entry.state() instanceof Reserved), Guests.NONE).fits(demand);
     }

@@ -86,7 +86,7 @@ final class CapacitySurvey {
             offers.add(new PlacementStrategy.Offer(node, report.load()));
             rooms.put(node, new AvailableNode(node, report.epoch(), report.warm()));
         }
-        return placementRequest.strategy().ranked(offers, placementRequest.demand()).stream()
+        return placementRequest.strategy().ranked(offers, placementRequest::utilizationOf).stream()
                 .flatMap(offer -> Optional.ofNullable(rooms.get(offer.node())).stream())
                 .toList();
     }
@@ -125,7 +125,7 @@ final class CapacitySurvey {
         return knownNodes
                 .member(node)
                 .filter(member -> Eligibility.of(member, placementRequest).isEmpty())
-                .filter(member -> member.load().fits(placementRequest.demand()))
+                .filter(member -> placementRequest.fitsIn(member.load()))
                 .isPresent();
     }
 }

@@ -82,7 +82,7 @@ public record KnownNodes(List<KnownNode> members) {
         List<KnownNode> eligible = bestPrepared(anywhere);
         Owner owner = placementRequest.homeOwner();
         List<KnownNode> withCapacity = eligible.stream()
-                .filter(member -> owner.is(Owner.Role.STORAGE) || member.load().fits(placementRequest.demand()))
+                .filter(member -> owner.is(Owner.Role.STORAGE) || placementRequest.fitsIn(member.load()))
                 .toList();
         return RendezvousHash.order(
                         List.of("home", owner.value()),

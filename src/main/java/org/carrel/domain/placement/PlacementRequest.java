@@ -4,8 +4,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner;
 
@@ -18,6 +20,7 @@ import org.carrel.domain.user.Owner;
 public record PlacementRequest(
         SessionKey key,
         Resources demand,
+        Guarantees guarantees,
         Map<String, String> labels,
         Optional<NodeName> chosen,
         HomeLocation home,
@@ -33,6 +36,7 @@ public record PlacementRequest(
         return new PlacementRequest(
                 key,
                 demand,
+                Guarantees.ALL,
                 Map.of(),
                 Optional.empty(),
                 new HomeLocation.Shared(),
@@ -47,6 +51,7 @@ public record PlacementRequest(
         return new PlacementRequest(
                 key,
                 app.demand(),
+                app.guarantees(),
                 app.needs(),
                 Optional.empty(),
                 HomeLocation.SHARED,
@@ -61,19 +66,34 @@ public record PlacementRequest(
         return home instanceof HomeLocation.Local local ? local.storage().orElse(key.owner()) : key.owner();
     }
 
+    /// Returns what a node with this load charges for the session.
+    public Resources chargeOn(NodeLoad load) {
+        return load.charge(key.app(), demand, guarantees);
+    }
+
+    public boolean fitsIn(NodeLoad load) {
+        return load.fits(chargeOn(load));
+    }
+
+    /// See [NodeLoad#utilizationWith].
+    public long utilizationOf(NodeLoad load) {
+        return load.utilizationWith(chargeOn(load));
+    }
+
     public PlacementRequest on(NodeName node) {
-        return new PlacementRequest(key, demand, labels, Optional.of(node), home, strategy, selection, engine);
+        return new PlacementRequest(
+                key, demand, guarantees, labels, Optional.of(node), home, strategy, selection, engine);
     }
 
     public PlacementRequest with(HomeLocation other) {
-        return new PlacementRequest(key, demand, labels, chosen, other, strategy, selection, engine);
+        return new PlacementRequest(key, demand, guarantees, labels, chosen, other, strategy, selection, engine);
     }
 
     public PlacementRequest with(PlacementStrategy other) {
-        return new PlacementRequest(key, demand, labels, chosen, home, other, selection, engine);
+        return new PlacementRequest(key, demand, guarantees, labels, chosen, home, other, selection, engine);
     }
 
     public PlacementRequest withLabels(Map<String, String> others) {
-        return new PlacementRequest(key, demand, others, chosen, home, strategy, selection, engine);
+        return new PlacementRequest(key, demand, guarantees, others, chosen, home, strategy, selection, engine);
     }
 }

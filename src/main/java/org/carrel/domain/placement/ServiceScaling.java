@@ -36,9 +36,8 @@ public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeNa
         int tooMany = Math.max(0, running.size() - targetCount);
         List<NodeName> candidates = knownNodes.candidates(placementRequest).stream()
                 .filter(node -> !running.contains(node))
-                .filter(node -> load(knownNodes, node).fits(placementRequest.demand()))
-                .sorted(Comparator.comparingLong(
-                        node -> load(knownNodes, node).utilizationWith(placementRequest.demand())))
+                .filter(node -> placementRequest.fitsIn(load(knownNodes, node)))
+                .sorted(Comparator.comparingLong(node -> placementRequest.utilizationOf(load(knownNodes, node))))
                 .toList();
         List<NodeName> surplus = running.stream()
                 .sorted(Comparator.comparing(NodeName::value))
@@ -60,7 +59,7 @@ public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeNa
                         .or(() -> candidates.contains(member.name())
                                 ? Optional.empty()
                                 : Optional.of("lacks files or packages that the app needs"))
-                        .or(() -> member.load().fits(placementRequest.demand())
+                        .or(() -> placementRequest.fitsIn(member.load())
                                 ? Optional.empty()
                                 : Optional.of("has no free capacity"))
                         .map(reason -> member.name() + " " + reason)

@@ -36,13 +36,13 @@ public final class WarmSessionDistribution {
         loads.keySet().forEach(node -> shares.put(node, 0));
         for (int assigned = 0; assigned < wanted; assigned++) {
             Optional<NodeName> emptiest = loads.entrySet().stream()
-                    .filter(node -> node.getValue().fits(placementRequest.demand()))
+                    .filter(node -> placementRequest.fitsIn(node.getValue().withIdleAwake()))
                     .min(Comparator.comparingDouble(node -> (shares.getOrDefault(node.getKey(), 0) + 1.0)
                             / node.getValue().weightFor(placementRequest.demand())))
                     .map(Map.Entry::getKey);
             if (emptiest.isEmpty()) break;
             shares.merge(emptiest.get(), 1, Integer::sum);
-            loads.computeIfPresent(emptiest.get(), (_, load) -> load.plus(placementRequest.demand()));
+            loads.computeIfPresent(emptiest.get(), (_, load) -> load.plus(placementRequest.chargeOn(load)));
         }
         return shares;
     }

@@ -15,6 +15,7 @@ import org.carrel.cluster.view.View;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.HomeLocation;
@@ -35,6 +36,7 @@ import org.carrel.feature.courses.model.Forecast.Finding;
 import org.carrel.feature.courses.model.Forecast.Kind;
 import org.carrel.feature.courses.model.Meeting;
 import org.carrel.feature.courses.model.TrialPlacement;
+import org.carrel.feature.courses.model.TrialPlacement.Remaining;
 
 /// Forecasts whether the cluster has enough capacity for a course's next meeting, and explains any shortfall. An
 /// instance is short-lived, because it works on a snapshot of the nodes, users and courses.
@@ -64,7 +66,7 @@ public final class CourseCapacityForecaster {
 
     private Forecast forecast(Course course, Meeting meeting) {
         List<Course> concurrent = concurrentCourses(course, meeting);
-        List<Session> staying = remainingSessions(together(concurrent, course), meeting);
+        List<Remaining> staying = remainingSessions(together(concurrent, course), meeting);
         Unplaced unplaced = simulate(course, concurrent, staying);
         CourseRules rules =
                 new CourseRules(courses.catalog(), course, members(course), concurrent, this::canStartElsewhere);
@@ -82,11 +84,11 @@ public final class CourseCapacityForecaster {
                 .findFirst();
         findings.addAll(nodeFindings(unplaced));
         concurrent.forEach(other -> findings.add(new Finding(Kind.OVERLAP, other.title(), other.people())));
-        int others = (int)
-                staying.stream().filter(it -> it.owner() instanceof UserId).count();
+        int others = (int) staying.stream()
+                .filter(it -> !it.sleeps() && it.session().owner() instanceof UserId)
+                .count();
         if (others > 0) findings.add(new Finding(Kind.STAYING, "", others));
-        Resources lacking =
-                unplaced.sessions().stream().map(PlacementRequest::demand).reduce(Resources.NONE, Resources::plus);
+        Resources lacking = unplaced.sessions().stream().map(this::charge).reduce(Resources.NONE, Resources::plus);
         return new Forecast(meeting, places, lacking, enough, findings);
     }
 
@@ -133,7 +135,7 @@ public final class CourseCapacityForecaster {
     ///
     /// Warm sessions are left out, because they can be evicted. The participants' sessions are left out, because
     /// the forecast adds a new session for each participant.
-    private List<Session> remainingSessions(List<Course> together, Meeting meeting) {
+    private List<Remaining> remainingSessions(List<Course> together, Meeting meeting) {
         Stream<Session> others = view.reachableSessions()
                 .filter(it -> it.state().isLive() && !it.owner().is(Role.WARM));
         for (Course course : together) {
@@ -142,11 +144,29 @@ public final class CourseCapacityForecaster {
                     && !(it.owner().is(Role.SHARED) && course.apps().contains(it.app())));
         }
         return others.filter(it -> !it.demand().equals(Resources.NONE) && mayLast(it, meeting.from()))
+                .map(it -> new Remaining(it, guarantees(it), it.isAsleep()))
                 .toList();
     }
 
+    private Guarantees guarantees(Session session) {
+        return courses.catalog()
+                .find(session.app())
+                .map(it -> it.app())
+                .filter(app -> app.choices().validationError(session.chosen()).isEmpty())
+                .map(app -> app.withSelection(session.chosen()).guarantees())
+                .orElse(Guarantees.ALL);
+    }
+
+    /// Returns the highest charge among the nodes that could run the session.
+    private Resources charge(PlacementRequest request) {
+        return nodes.bestPrepared(request).stream()
+                .map(node -> request.chargeOn(node.load()))
+                .max(Comparator.comparingLong(Resources::memoryBytes))
+                .orElse(request.demand());
+    }
+
     private boolean mayLast(Session session, Instant until) {
-        if (session.owner().is(Role.ITSELF)) return true;
+        if (session.owner().is(Role.ITSELF) || session.isAsleep()) return true;
         return courses.catalog()
                 .find(session.app())
                 .flatMap(entry -> courses.catalog()
@@ -161,7 +181,7 @@ public final class CourseCapacityForecaster {
 
     /// Simulates placing the course's sessions and returns those that do not fit. The concurrent courses get their
     /// capacity first. If two courses do not fit together, each course's forecast thus shows the shortage.
-    private Unplaced simulate(Course course, List<Course> concurrent, List<Session> staying) {
+    private Unplaced simulate(Course course, List<Course> concurrent, List<Remaining> staying) {
         TrialPlacement trial = new TrialPlacement(nodes, staying);
         List<Course> together = together(concurrent, course);
         for (Course other : concurrent) place(other, together, trial);
@@ -204,7 +224,8 @@ public final class CourseCapacityForecaster {
             int maxSessions = node.load().capacity().sessions();
             if (!node.isUp()) findings.add(new Finding(Kind.SILENT, name, 0));
             else if (node.draining()) findings.add(new Finding(Kind.DRAINED, name, 0));
-            else if (unplaced.sessions().stream().anyMatch(it -> node.load().weightFor(it.demand()) == maxSessions))
+            else if (unplaced.sessions().stream()
+                    .anyMatch(it -> node.load().weightFor(it.chargeOn(node.load())) == maxSessions))
                 findings.add(new Finding(Kind.NODE_LIMIT, name, maxSessions));
             Optional<NodeName> here = Optional.of(node.name());
             int bound = (int) unplaced.sessions().stream()

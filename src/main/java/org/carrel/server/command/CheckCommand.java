@@ -31,6 +31,7 @@ import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.launch.Cgroup;
 import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.UserHomes;
 import org.carrel.launch.process.Directories;
@@ -164,6 +165,13 @@ public final class CheckCommand implements Callable<Integer> {
             @Override
             public Optional<String> memoryLimitProblem() {
                 return unlimited;
+            }
+
+            @Override
+            public boolean hasSwap() {
+                return Cgroup.ofProcess(ProcessHandle.current().pid(), "")
+                        .filter(it -> it.swapSpace().exists())
+                        .isPresent();
             }
 
             @Override

@@ -91,6 +91,7 @@ public final class Metrics implements AutoCloseable {
                 "carrel.node.capacity.sessions",
                 "Maximum number of concurrent sessions",
                 node -> node.capacity().sessions());
+        bindNode("carrel.node.sleeping", "Number of sessions that are asleep", NodeFacts::asleep);
         bindNode("carrel.node.queued", "Number of sessions waiting in the queue", NodeFacts::queued);
         bindNode("carrel.node.starting", "Number of sessions that are starting", NodeFacts::starting);
         bindNode(

@@ -71,7 +71,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     private final AppCatalog appCatalog;
     private final AgentContext agentContext;
-    private final StartupDurations startTimes;
+    private final AppSamples startTimes;
     private final MetadataFile metadata;
     private final ViewPublisher viewPublisher;
     private final AgentEventLoop eventLoop;
@@ -175,7 +175,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.appCatalog = appCatalog;
         this.lock = lock;
         this.viewPublisher = new ViewPublisher();
-        this.startTimes = StartupDurations.open(settings.stateDirectory().resolve("usual-starts"));
+        this.startTimes = AppSamples.open(settings.stateDirectory().resolve("usual-starts"));
         this.metadata = MetadataFile.open(settings.stateDirectory());
         Map<KindId, KindDriver> byId = new LinkedHashMap<>();
         kinds.forEach(kind -> byId.put(kind.id(), kind));
@@ -331,7 +331,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     @Override
     public Optional<Duration> typicalStartTime(SessionKey key) {
-        return startTimes.median(key.app());
+        return AppSamples.median(startTimes.of(key.app())).map(Duration::ofMillis);
     }
 
     /// Drains or undrains this node. Existing sessions keep running. The drain state persists across restarts.
@@ -434,6 +434,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                         workingCopies,
                         new HungFileAlerts(agentContext),
                         new MemoryAlerts(agentContext, viewPublisher, appCatalog),
+                        sessionMonitor.pressureAlerts(),
                         agentContext.disk())
                 .flatMap(all -> all.activeAlerts().stream())
                 .toList();
@@ -515,7 +516,9 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 reading.load1(),
                 settings.isolation(),
                 metadata.current(),
-                guests.current());
+                guests.current(),
+                state.asleep(),
+                state.load().overcommit());
     }
 
     NodeName name() {

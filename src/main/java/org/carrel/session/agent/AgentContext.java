@@ -18,6 +18,7 @@ import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
@@ -29,6 +30,7 @@ import org.carrel.launch.EngineWorkloads;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.LocalProcesses;
+import org.carrel.launch.MemoryControl;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.KindDriver.Secret;
 import org.carrel.session.kind.KindDriver.SessionCredential;
@@ -75,6 +77,23 @@ record AgentContext(
                 .filter(launcher -> launcher.supports(app))
                 .findFirst()
                 .orElseThrow(() -> new LaunchException("this node has no launcher that can start the app " + app.id()));
+    }
+
+    /// Returns whether the app's new sessions run under this node's memory cap. Only such sessions are charged by
+    /// their use.
+    boolean isCapped(App app) {
+        return settings.capacity().overcommits()
+                && launchers.stream()
+                        .filter(launcher -> launcher.supports(app))
+                        .findFirst()
+                        .flatMap(launcher -> launcher.capability(MemoryControl.class))
+                        .filter(MemoryControl::canCap)
+                        .isPresent();
+    }
+
+    /// Returns the app with the guarantees that this node gives to its sessions.
+    App withLocalGuarantees(App app) {
+        return isCapped(app) ? app : app.withLaunching(app.launching().with(Guarantees.ALL));
     }
 
     /// Returns the headers that must currently be added to every request to the session.

@@ -175,7 +175,8 @@ final class AgentEventLoop implements AutoCloseable {
 
     private static boolean hasChanged(NodeState before, NodeState after) {
         return before.draining() != after.draining()
-                || !after.changedSince(before).isEmpty();
+                || !after.changedSince(before).isEmpty()
+                || !after.load().equals(before.load());
     }
 
     private void publish() {

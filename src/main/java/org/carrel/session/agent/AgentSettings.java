@@ -13,8 +13,9 @@ import org.carrel.domain.session.SessionId;
 
 /// The configuration of an agent.
 /// @param version the Carrel version that is displayed for the node
-/// @param stateDirectory contains `journal/<id>/{record,record.bak,log.1…}` and the files "epoch", "usual-starts" and
-///     "lock". The journal has mode 0700, because sessions must not write their own records. The sessions' current logs
+/// @param stateDirectory contains `journal/<id>/{record,record.bak,log.1…}` and the files "epoch", "usual-starts",
+///     "typical-memory" and "lock".
+///     The journal has mode 0700, because sessions must not write their own records. The sessions' current logs
 ///     and files are not here; the launcher stores them
 /// @param runDirectory contains the sockets, as `<id>/s`. The path must be short, because a Unix socket path is limited
 ///     to 100 bytes

@@ -26,7 +26,7 @@ final class EffectRunner implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final AgentContext agentContext;
-    private final StartupDurations startTimes;
+    private final AppSamples startTimes;
     private final SessionStartup start;
     private final SessionShutdown stop;
     /// Runs short tasks. Shutdown lets these tasks finish, because their last step writes a session record.
@@ -38,8 +38,7 @@ final class EffectRunner implements AutoCloseable {
     private volatile boolean closed;
 
     /// @param startup creates the startup logic from the executor for its long tasks
-    EffectRunner(
-            AgentContext agentContext, StartupDurations startTimes, Function<ExecutorService, SessionStartup> startup) {
+    EffectRunner(AgentContext agentContext, AppSamples startTimes, Function<ExecutorService, SessionStartup> startup) {
         this.agentContext = agentContext;
         this.startTimes = startTimes;
         this.start = startup.apply(longTasks);
@@ -100,7 +99,7 @@ final class EffectRunner implements AutoCloseable {
                 session.owner(),
                 took.toMillis());
         if (!session.owner().is(Role.ITSELF)
-                && sessionRuntime.record().warmSince().isEmpty()) startTimes.add(session.app(), took);
+                && sessionRuntime.record().warmSince().isEmpty()) startTimes.add(session.app(), took.toMillis());
         if (session.state() instanceof Ready(var workload))
             agentContext.capability(workload.handle(), LocalProcesses.class).ifPresent(processes -> {
                 try {

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.AlertSource;
 import org.carrel.base.Cadence;
 import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
@@ -67,6 +68,7 @@ final class SessionMonitor implements AutoCloseable {
     private final AccessRightsMonitor rights;
     private final MemoryMonitor memory;
     private final SleepMonitor sleep;
+    private final UseMeter meter;
     private final NodeGauge gauge = new NodeGauge();
     private final Map<SessionId, UsageHistory> histories = new HashMap<>();
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -92,13 +94,19 @@ final class SessionMonitor implements AutoCloseable {
         this.appCatalog = appCatalog;
         this.eventLoop = eventLoop;
         this.guests = guests;
+        this.meter = new UseMeter(agentContext, views, eventLoop, sleep);
         this.reading = gauge.read();
         this.lastSampledAt = agentContext.now();
         this.thread = Threads.unstarted("agent observer", this::run);
     }
 
     void open() {
+        meter.open();
         thread.start();
+    }
+
+    AlertSource pressureAlerts() {
+        return meter;
     }
 
     NodeGauge.Reading reading() {
@@ -130,6 +138,7 @@ final class SessionMonitor implements AutoCloseable {
                         sample();
                         agentContext.retryFailedWrites();
                     }
+                    meter.check(isSampleDue, !hasNoLiveSessions());
                 } catch (RuntimeException e) {
                     log.error("could not check running sessions", e);
                 }

@@ -9,6 +9,7 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
@@ -43,6 +44,7 @@ record SessionRecord(
         SessionKey key,
         KindId kind,
         Resources demand,
+        Guarantees guarantees,
         NodeName node,
         Instant since,
         Endpoint endpoint,
@@ -95,6 +97,7 @@ record SessionRecord(
                 key,
                 kind,
                 demand,
+                guarantees,
                 node,
                 since,
                 endpoint,
@@ -124,6 +127,7 @@ record SessionRecord(
                 by.key(),
                 kind,
                 demand,
+                guarantees,
                 node,
                 by.since(),
                 endpoint,
@@ -155,6 +159,7 @@ record SessionRecord(
                 key,
                 kind,
                 share,
+                guarantees,
                 node,
                 startedAt(),
                 endpoint,
@@ -197,6 +202,7 @@ record SessionRecord(
                 key,
                 kind,
                 demand,
+                guarantees,
                 node,
                 since,
                 endpoint,

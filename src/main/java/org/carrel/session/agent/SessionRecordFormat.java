@@ -22,6 +22,7 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
@@ -148,6 +149,8 @@ final class SessionRecordFormat {
         record.publishedApp().ifPresent(guid -> tree.put("publishedApp", guid));
         record.release().ifPresent(name -> tree.put("release", name));
         if (record.demand().gpus() > 0) tree.put("gpus", record.demand().gpus());
+        if (!record.guarantees().cpu()) tree.put("cpuByUse", true);
+        if (!record.guarantees().memory()) tree.put("memoryByUse", true);
         if (!record.gpus().isEmpty()) record.gpus().forEach(tree.putArray("gpuNames")::add);
         if (!record.chosen().isEmpty()) record.chosen().options().forEach(tree.putObject("chosen")::put);
         return tree;
@@ -184,6 +187,9 @@ final class SessionRecordFormat {
                         tree.path("cpuMillis").asInt(),
                         tree.path("memoryBytes").asLong(),
                         tree.path("gpus").asInt()),
+                new Guarantees(
+                        !tree.path("cpuByUse").asBoolean(),
+                        !tree.path("memoryByUse").asBoolean()),
                 new NodeName(text(tree, "node")),
                 Instant.parse(text(tree, "since")),
                 tree.has("socket")

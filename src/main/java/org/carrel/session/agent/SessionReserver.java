@@ -13,6 +13,7 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
@@ -110,7 +111,10 @@ record SessionReserver(
                                 !it.app().choices().withoutDefaults(selection).isEmpty())
                         .isEmpty();
                 yield eventLoop
-                        .request(ask)
+                        .request(
+                                entry.isPresent() && problem.isEmpty()
+                                        ? withCharge(ask, entry.get().app().withSelection(selection))
+                                        : ask)
                         .map(answer -> answer instanceof NodeAnswer.Report report
                                 ? (usesDefaults ? report : report.withoutWarm()).withProblem(problem)
                                 : answer);
@@ -126,6 +130,13 @@ record SessionReserver(
         };
     }
 
+    /// A query names the app's demand. Only this node knows what it would charge, whatever the sender's version.
+    private NodeEvent.Query withCharge(NodeEvent.Query query, App app) {
+        NodeLoad load = viewPublisher.current().nodes().getFirst().load();
+        return query.withDemand(
+                load.charge(agentContext.withLocalGuarantees(app).withDemand(query.demand())));
+    }
+
     private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
         SessionKey key = reserve.key();
         Optional<AppCatalog.Entry> entry = appCatalog.find(key);
@@ -137,7 +148,7 @@ record SessionReserver(
             return requestSession(
                     app,
                     reserve.event(
-                            app,
+                            agentContext.withLocalGuarantees(app),
                             AgentContext.newId(),
                             fingerprint,
                             newSharedSessionId(app, fingerprint),
@@ -154,7 +165,7 @@ record SessionReserver(
         guests.expect(key.owner(), app);
         NodeEvent event = new NodeEvent.Start(
                 key,
-                app,
+                agentContext.withLocalGuarantees(app),
                 AgentContext.newId(),
                 requestId.value(),
                 fingerprint,

@@ -560,6 +560,7 @@ final class SessionStartup {
                 session.key(),
                 session.kind(),
                 session.demand(),
+                app.guarantees(),
                 session.node(),
                 session.since(),
                 endpoint,
@@ -602,7 +603,7 @@ final class SessionStartup {
         return all;
     }
 
-    private static LaunchSpec spec(
+    private LaunchSpec spec(
             Session session,
             App app,
             KindDriver driver,
@@ -615,6 +616,10 @@ final class SessionStartup {
         ResourceLimits limits = session.owner().is(Role.ITSELF)
                 ? new ResourceLimits(app.demand().cpuMillis(), 0, 0)
                 : app.limits();
+        if (agentContext.isCapped(app))
+            limits = limits.underCap(
+                    agentContext.settings().capacity().total().memoryBytes(),
+                    app.guarantees().memory() ? app.demand().memoryBytes() : 0);
         return new LaunchSpec(
                 session.id(),
                 account(app, driver.runsAs(app, session.owner()), session.id()),

@@ -49,6 +49,7 @@ final class SleepMonitor implements AutoCloseable {
     private final Map<MemoryControl, Swap> swaps = new HashMap<>();
     private final Map<SessionId, Instant> retryAt = new HashMap<>();
     private final Map<SessionId, Instant> lastExtendedAt = new HashMap<>();
+    private Set<SessionId> crowdedOut = Set.of();
     private View view = View.EMPTY;
 
     SleepMonitor(AgentContext agentContext) {
@@ -134,6 +135,11 @@ final class SleepMonitor implements AutoCloseable {
                 candidate.idleTime().toSeconds());
     }
 
+    /// Sets the sleepers that lose their extended timeout, because they keep new sessions from starting.
+    void crowdOut(Set<SessionId> sleepers) {
+        crowdedOut = sleepers;
+    }
+
     @Override
     public void close() {
         pager.shutdownNow();
@@ -167,6 +173,7 @@ final class SleepMonitor implements AutoCloseable {
         if (view.nodes().stream().anyMatch(node -> node.name().equals(session.node()) && node.draining()))
             return Optional.of("the server is being drained");
         if (swap.displaced().contains(session.id())) return Optional.of("the server is short of swap space");
+        if (crowdedOut.contains(session.id())) return Optional.of("the server is short of memory");
         return Optional.empty();
     }
 

@@ -38,6 +38,10 @@ final class Sleeper {
         this.lastInput = lastInput;
     }
 
+    boolean isPagingOut() {
+        return isPagingOut;
+    }
+
     boolean hasNewInput() {
         return !runtime.lastInput().equals(lastInput);
     }

@@ -20,7 +20,8 @@ final class CapacityShortageMessage {
         String loads = candidates.stream()
                 .limit(MAX_LISTED_NODES)
                 .flatMap(node -> knownNodes.member(node).stream())
-                .map(member -> member.name() + " " + shortage(member.load(), placementRequest.demand()))
+                .map(member -> member.name() + " "
+                        + shortage(member.load().withIdleAsleep(), placementRequest.chargeOn(member.load())))
                 .collect(Collectors.joining("; "));
         String more = candidates.size() > MAX_LISTED_NODES
                 ? "; and " + (candidates.size() - MAX_LISTED_NODES) + " other servers are full"

@@ -110,7 +110,7 @@ final class NodeTracker {
                 facts.draining(),
                 localApps,
                 labels,
-                load(facts),
+                facts.load(),
                 Optional.of(view.table().liveKeysOn(facts.name())),
                 lastUnready);
     }
@@ -127,7 +127,7 @@ final class NodeTracker {
                         leaves || hint.facts().draining(),
                         hint.apps(),
                         hint.labels(),
-                        load(hint.facts()),
+                        hint.facts().load(),
                         hint.sessionsLeftOut() > 0
                                 ? Optional.empty()
                                 : Optional.of(hint.sessions().stream()
@@ -141,15 +141,6 @@ final class NodeTracker {
 
     private Instant firstSeen(NodeName name) {
         return since.computeIfAbsent(name, it -> time.instant());
-    }
-
-    private static NodeLoad load(NodeFacts facts) {
-        return new NodeLoad(
-                facts.capacity(),
-                facts.committed(),
-                facts.sessions() + facts.guests().size(),
-                facts.starting(),
-                facts.queued());
     }
 
     /// Maps a node's state to its reachability. Nodes that are joining or leaving can still be queried.

@@ -267,7 +267,7 @@ public final class Placements implements Starts, AutoCloseable {
             return new StartOutlook.Nowhere(Eligibility.explainNoEligibleNode(knownNodes, request));
         boolean room = candidates.stream()
                 .flatMap(node -> knownNodes.member(node).stream())
-                .anyMatch(member -> member.load().fits(request.demand()));
+                .anyMatch(member -> request.fitsIn(member.load()));
         if (room) return new StartOutlook.Available();
         int position =
                 1 + (int) open.values().stream().filter(Placement::isInLine).count();
@@ -381,6 +381,7 @@ public final class Placements implements Starts, AutoCloseable {
         return new PlacementRequest(
                 key,
                 app.demand(),
+                app.guarantees(),
                 app.needs(),
                 on,
                 homes.of(key),

@@ -29,10 +29,12 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.FrontRules;
+import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.portal.Branding;
@@ -244,17 +246,18 @@ public record DemoSettings(Settings settings, String password) {
     private static App app(
             String id, String kind, String title, String description, List<String> command, long memoryBytes) {
         return new App(
-                new AppId(id),
-                new KindId(kind),
-                title,
-                description,
-                Optional.empty(),
-                command,
-                java.util.Map.of(),
-                new Resources(AppReader.DEFAULT_DEMAND.cpuMillis(), memoryBytes),
-                Audience.EVERYBODY,
-                IdlePolicy.DEFAULT,
-                App.DEFAULT_START_TIMEOUT);
+                        new AppId(id),
+                        new KindId(kind),
+                        title,
+                        description,
+                        Optional.empty(),
+                        command,
+                        java.util.Map.of(),
+                        new Resources(AppReader.DEFAULT_DEMAND.cpuMillis(), memoryBytes),
+                        Audience.EVERYBODY,
+                        IdlePolicy.DEFAULT,
+                        App.DEFAULT_START_TIMEOUT)
+                .withLaunching(Launching.ORDINARY.with(Guarantees.NONE));
     }
 
     public static String newPassword() {

@@ -18,6 +18,7 @@ import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Metadata;
+import org.carrel.domain.node.Overcommit;
 import org.carrel.web.api.NodeInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -128,6 +129,9 @@ public final class NodeMapper {
         Optional<OtherNode.Phi> phi = seen.flatMap(OtherNode::phi);
         boolean hasGpus = facts.capacity().total().gpus() > 0;
         ProgramVersion version = ProgramVersion.parse(facts.version());
+        Resources warmCharges = facts.overcommit()
+                .map(Overcommit::warm)
+                .orElseGet(() -> facts.capacity().counted(warm.held()));
         return new NodeInfo(
                 facts.name().value(),
                 version.number(),
@@ -158,11 +162,13 @@ public final class NodeMapper {
                 hasGpus ? (Integer) facts.committed().gpus() : null,
                 hasGpus ? (Integer) facts.capacity().total().gpus() : null,
                 warm.sessions(),
-                facts.capacity().counted(warm.held()).memoryBytes(),
-                facts.capacity().counted(warm.held()).cpuMillis(),
+                warmCharges.memoryBytes(),
+                warmCharges.cpuMillis(),
                 version.commit(),
                 facts.capacity().engine().orElse(null),
-                revision.orElse(null));
+                revision.orElse(null),
+                facts.asleep(),
+                facts.overcommit().map(it -> it.reclaimable().memoryBytes()).orElse(null));
     }
 
     private static NodeFacts emptyFacts(NodeName name) {

@@ -21,7 +21,9 @@ import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
+import org.carrel.domain.node.Estimates;
 import org.carrel.domain.node.Metadata;
+import org.carrel.domain.node.Overcommit;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -88,6 +90,40 @@ class NodeGossipTest {
         entries.put(NodeGossip.ABOUT, about.replace(commit, ""));
         Hint older = new NodeGossip().read(entries, N2, NOW).orElseThrow();
         assertThat(older.facts().version()).isEqualTo("0.2.0");
+    }
+
+    @Test
+    void measured_charges_reach_other_nodes_but_small_changes_wait() {
+        NodeGossip gossip = new NodeGossip();
+        Map<String, String> entries = gossip.entries(view(charging(500)), MORE, Map.of(), 1);
+        assertThat(new NodeGossip().read(entries, N2, NOW).orElseThrow().facts())
+                .isEqualTo(charging(500));
+        assertThat(load(gossip, charging(510), 2)).isEqualTo(entries.get(NodeGossip.LOAD));
+        assertThat(load(gossip, charging(900), 3)).isNotEqualTo(entries.get(NodeGossip.LOAD));
+    }
+
+    private static NodeFacts charging(int mib) {
+        Overcommit overcommit = new Overcommit(
+                new Estimates(Map.of(new AppId("notebook"), 1L << 27)), 2, new Resources(3, 4), new Resources(5, 6));
+        return new NodeFacts(
+                N2,
+                FACTS.version(),
+                NOW,
+                FACTS.capacity(),
+                new Resources(mib, (long) mib << 20),
+                3,
+                0,
+                0,
+                false,
+                0,
+                0,
+                8L << 30,
+                0,
+                "",
+                Metadata.NONE,
+                List.of(),
+                1,
+                Optional.of(overcommit));
     }
 
     @Test

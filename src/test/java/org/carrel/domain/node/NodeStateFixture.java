@@ -10,10 +10,12 @@ import java.util.OptionalLong;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Launching;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
@@ -34,6 +36,7 @@ final class NodeStateFixture {
     Instant now = Instant.parse("2026-11-22T08:00:00Z");
     final List<NodeEffect> effects = new ArrayList<>();
     Resources demand = new Resources(1000, GIB);
+    Guarantees guarantees = Guarantees.ALL;
     private int requests;
 
     NodeStateFixture(int gib, int sessions, int starts) {
@@ -65,7 +68,11 @@ final class NodeStateFixture {
     }
 
     NodeAnswer start(String user, String app, String requestId) {
-        return on(new NodeEvent.Start(key(user, app), app(app, demand), id(requests++), requestId));
+        return on(new NodeEvent.Start(
+                key(user, app),
+                app(app, demand).withLaunching(Launching.ORDINARY.with(guarantees)),
+                id(requests++),
+                requestId));
     }
 
     static App app(String id, Resources demand) {

@@ -54,6 +54,7 @@ class NodeStateWalkTest {
                 state.tokens,
                 state.queue,
                 state.guests,
+                state.overcommit,
                 state.draining());
     }
 

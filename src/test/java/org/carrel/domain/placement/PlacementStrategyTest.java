@@ -70,7 +70,7 @@ class PlacementStrategyTest {
     }
 
     private static List<String> ranked(PlacementStrategy strategy, Offer... offers) {
-        return strategy.ranked(List.of(offers), KnownNodeFixtures.DEMAND).stream()
+        return strategy.ranked(List.of(offers), load -> load.utilizationWith(KnownNodeFixtures.DEMAND)).stream()
                 .map(Offer::node)
                 .map(NodeName::value)
                 .toList();

@@ -17,8 +17,12 @@ import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Quota;
 import org.carrel.domain.app.WarmSessionRules;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.node.Estimates;
+import org.carrel.domain.node.NodeLoad;
+import org.carrel.domain.node.Overcommit;
 import org.carrel.domain.placement.AppReadiness;
 import org.carrel.domain.placement.KnownNode;
 import org.carrel.domain.placement.KnownNode.Reach;
@@ -54,6 +58,17 @@ class CourseCapacityForecasterTest {
         return new CourseCapacityForecaster(fixture.courses, agent.current())
                 .forecast(course)
                 .orElseThrow();
+    }
+
+    @Test
+    void each_node_counts_with_what_it_would_charge() {
+        open(QUIZ.withLaunching(QUIZ.launching().with(Guarantees.NONE)));
+        KnownNode node = fixture.nodes.removeLast();
+        Overcommit measured = Overcommit.of(new Estimates(Map.of(QUIZ.id(), 200L << 20)));
+        NodeLoad load = new NodeLoad(node.load().capacity(), Resources.NONE, 0, 0, 0, Optional.of(measured));
+        fixture.nodes.add(new KnownNode(
+                node.name(), node.reach(), node.since(), false, node.apps(), node.labels(), load, node.keys()));
+        assertThat(forecast(SIXTY).places()).isEqualTo(25 + 32);
     }
 
     @Test

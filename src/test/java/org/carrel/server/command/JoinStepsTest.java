@@ -164,6 +164,8 @@ class JoinStepsTest {
                         0,
                         null,
                         null,
+                        null,
+                        0,
                         null)));
     }
 

@@ -18,12 +18,13 @@ final class FakeSwap implements MemoryControl {
     final Set<Handle> pagedOut = ConcurrentHashMap.newKeySet();
     final AtomicInteger pageOuts = new AtomicInteger();
     volatile SwapSpace space = new SwapSpace(1000L << 20, 1000L << 20);
+    volatile boolean canCap;
     volatile boolean fails;
     volatile boolean isSlow;
 
     @Override
     public boolean canCap() {
-        return false;
+        return canCap;
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.carrel.domain.user.UserId;
 /// @param publishers the users who may publish, in addition to administrators
 /// @param visitors the visitor limit of each public app, or empty if owners may not make apps public
 /// @param demand the resources to reserve for each session
+/// @param guaranteesMemory whether the administrator set the memory of `demand` explicitly
 /// @param memoryLimit the memory limit of a session; see `Launching`
 /// @param maxMemory the highest memory limit that an owner can set; see [SessionMemory]
 /// @param startTimeout the start timeout of a session, which also applies to the test start of a new version
@@ -27,6 +28,7 @@ public record PublishingRules(
         Audience publishers,
         Optional<Visitors> visitors,
         Resources demand,
+        boolean guaranteesMemory,
         Optional<Long> memoryLimit,
         Optional<Long> maxMemory,
         Duration startTimeout,
@@ -44,6 +46,7 @@ public record PublishingRules(
             new Audience(Set.of(), Set.of("publishers")),
             Optional.empty(),
             new Resources(50, 1L << 30),
+            false,
             Optional.empty(),
             Optional.empty(),
             App.DEFAULT_START_TIMEOUT,
@@ -61,6 +64,7 @@ public record PublishingRules(
                 new Audience(users, publishers.groups()),
                 visitors,
                 demand,
+                guaranteesMemory,
                 memoryLimit,
                 maxMemory,
                 startTimeout,

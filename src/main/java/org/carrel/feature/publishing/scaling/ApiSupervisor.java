@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import org.carrel.domain.app.App;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.node.RestartBackoff;
 import org.carrel.domain.session.End;
@@ -117,7 +117,7 @@ final class ApiSupervisor {
             List<Session> onNode = sessions.stream()
                     .filter(it -> it.node().equals(node) && stoppable.contains(it.id()))
                     .toList();
-            stopsToFit(api.app().demand(), load, onNode)
+            stopsToFit(api.app(), load, onNode)
                     .ifPresent(stops ->
                             byStops.computeIfAbsent(stops, _ -> new HashSet<>()).add(node));
         });
@@ -127,12 +127,13 @@ final class ApiSupervisor {
     }
 
     /// @return empty if the demand does not fit even after all of the processes have stopped
-    private static OptionalInt stopsToFit(Resources needed, NodeLoad load, List<Session> processes) {
+    private static OptionalInt stopsToFit(App app, NodeLoad load, List<Session> processes) {
         NodeLoad remaining = load;
         int stops = 0;
-        while (!remaining.fits(needed)) {
+        while (!remaining.fits(load.charge(app))) {
             if (stops == processes.size()) return OptionalInt.empty();
-            remaining = remaining.minus(processes.get(stops++).demand());
+            remaining = remaining.minus(
+                    load.charge(app.withDemand(processes.get(stops++).demand())));
         }
         return OptionalInt.of(stops);
     }

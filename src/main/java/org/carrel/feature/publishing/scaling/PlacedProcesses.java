@@ -93,11 +93,11 @@ final class PlacedProcesses implements ApiProcessControl, AutoCloseable {
     private static Optional<NodeName> preferredNode(
             KnownNodes nodes, PlacementRequest request, List<Session> siblings) {
         return nodes.bestPrepared(request).stream()
-                .filter(node -> node.load().fits(request.demand()))
+                .filter(node -> request.fitsIn(node.load()))
                 .min(Comparator.comparingLong((KnownNode node) -> siblings.stream()
                                 .filter(it -> it.node().equals(node.name()))
                                 .count())
-                        .thenComparingLong(node -> node.load().utilizationWith(request.demand())))
+                        .thenComparingLong(node -> request.utilizationOf(node.load())))
                 .map(KnownNode::name);
     }
 

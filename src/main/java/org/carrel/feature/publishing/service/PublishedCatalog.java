@@ -31,6 +31,7 @@ import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.idle.IdlePolicy;
+import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.ServiceKeys;
@@ -143,7 +144,9 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         SessionMemory allowed = SessionMemory.of(parts.rules(), parts.details().memoryLimit(app.guid()));
         long memory = Math.min(allowed.reservedBytes(), command.memoryBytes().orElse(Long.MAX_VALUE));
         boolean runsCode = command.memoryBytes().isEmpty();
+        boolean guaranteesMemory = parts.rules().guaranteesMemory() || memory > defaultDemand.memoryBytes();
         Launching launching = Launching.ORDINARY
+                .with(new Guarantees(false, guaranteesMemory))
                 .with(new Hosting(hasStorage, wanted.workingCopy() && runsCode, wanted.wholeQuery()))
                 .withMemoryLimit(allowed.limitBytes())
                 .withPublished(new Published(

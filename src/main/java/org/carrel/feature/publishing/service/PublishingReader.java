@@ -92,6 +92,7 @@ public final class PublishingReader {
                         .filter(max -> max > 0)
                         .map(Visitors::new),
                 new Resources(defaults.demand().cpuMillis(), memory),
+                section.has("memory"),
                 limit,
                 maxMemory(section, limit.orElse(memory)),
                 section.duration("start-timeout", Duration.ofSeconds(1), Duration.ofHours(1), defaults.startTimeout()),

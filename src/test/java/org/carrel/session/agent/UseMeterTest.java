@@ -1,0 +1,114 @@
+package org.carrel.session.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.carrel.cluster.view.NodeFacts;
+import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.app.Launching;
+import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.Guarantees;
+import org.carrel.domain.machine.Resources;
+import org.carrel.domain.session.SessionId;
+import org.carrel.session.StartResult;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests admission on a node that has room for one session's demand, or for the use of three sessions.
+class UseMeterTest {
+    private static final long MIB = 1L << 20;
+
+    private final FakeSwap swap = new FakeSwap();
+    private AgentFixture fixture;
+    private Agent agent;
+
+    @BeforeEach
+    void open(@TempDir Path root) throws Exception {
+        fixture = new AgentFixture(root).app("desk", "answers");
+        fixture.apps.replaceAll((_, it) -> new AppCatalog.Entry(
+                it.app()
+                        .withDemand(new Resources(50, 400 * MIB))
+                        .withLaunching(Launching.ORDINARY.with(Guarantees.NONE)),
+                Optional.empty()));
+        fixture.capacity = new Capacity(new Resources(1000, 450 * MIB), 3, 2).withOvercommit(true);
+        fixture.sampleInterval = Duration.ofMillis(5);
+        fixture.machine.swap = Optional.of(swap);
+        swap.canCap = true;
+        agent = fixture.open();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        agent.close();
+        fixture.close();
+    }
+
+    @Test
+    void a_start_on_a_full_node_puts_the_longest_idle_session_to_sleep() throws Exception {
+        SessionId oldest = start("ada");
+        fixture.clockOffset.set(Duration.ofSeconds(10));
+        start("ben");
+        start("cy");
+        assertThat(fixture.start(agent, "dan", "desk")).isInstanceOf(StartResult.Full.class);
+        fixture.clockOffset.set(Duration.ofMinutes(2));
+        AgentFixture.await(agent, _ -> facts().overcommit().orElseThrow().idleSessions() == 3);
+
+        swap.isSlow = true;
+        SessionId next = fixture.startGranted(agent, "dan", "desk").id();
+        AgentFixture.await(agent, view -> view.session(oldest).orElseThrow().isAsleep());
+        assertThat(agent.current().session(next).orElseThrow().state().word()).isEqualTo("reserved");
+        swap.isSlow = false;
+        AgentFixture.await(agent, next, "ready");
+        assertThat(facts().asleep()).isOne();
+    }
+
+    @Test
+    void charges_are_right_as_soon_as_the_agent_has_restarted() throws Exception {
+        start("ada");
+        start("ben");
+        fixture.clockOffset.set(Duration.ofMinutes(2));
+        restart();
+        assertThat(facts().committed().memoryBytes()).isEqualTo(120 * MIB);
+    }
+
+    @Test
+    void without_a_cap_a_session_is_charged_in_full_for_its_whole_life() throws Exception {
+        swap.canCap = false;
+        restart();
+        start("ada");
+        assertThat(fixture.start(agent, "ben", "desk")).isInstanceOf(StartResult.Full.class);
+        swap.canCap = true;
+        restart();
+        assertThat(facts().committed().memoryBytes()).isEqualTo(400 * MIB);
+    }
+
+    @Test
+    void sessions_that_use_all_of_the_memory_raise_an_alert_for_ten_minutes() throws Exception {
+        SessionId id = start("ada");
+        assertThat(agent.alerts().activeAlerts()).isEmpty();
+        fixture.capacity = new Capacity(new Resources(1000, FakeSwap.SESSION_BYTES), 3, 2).withOvercommit(true);
+        restart();
+        assertThat(agent.alerts().activeAlerts().toString()).contains("almost all of their memory");
+        fixture.clockOffset.set(Duration.ofMinutes(11));
+        AgentFixture.await(agent, view -> view.session(id).orElseThrow().isAsleep());
+        fixture.clockOffset.set(Duration.ofMinutes(22));
+        assertThat(agent.alerts().activeAlerts()).isEmpty();
+    }
+
+    private SessionId start(String user) throws Exception {
+        return fixture.startAndAwaitReady(agent, user, "desk").id();
+    }
+
+    private void restart() throws Exception {
+        agent.close();
+        agent = fixture.open();
+    }
+
+    private NodeFacts facts() {
+        return agent.current().nodes().getFirst();
+    }
+}
