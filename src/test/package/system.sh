@@ -79,4 +79,4 @@ says() { # text command
 }
 
 # all processes of sessions; their groups are made by systemd
-sessions() { inside sh -c 'cat /sys/fs/cgroup/carrel.slice/*/cgroup.procs'; }
+sessions() { inside sh -c 'find /sys/fs/cgroup/carrel.slice -name cgroup.procs -exec cat {} +'; }

@@ -16,8 +16,10 @@ import org.slf4j.LoggerFactory;
 /// Controls the memory of processes and of containers through their cgroups. This class is thread-safe.
 public final class CgroupMemory implements MemoryControl {
     private static final Duration PAGE_OUT_TIMEOUT = Duration.ofMinutes(2);
-    /// A running program keeps bringing some pages back, so paging out ends after this time without progress.
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(3);
+    /// A running program keeps bringing some pages back, so paging out ends after some steps without progress.
+    /// The lower number applies if the kernel has given up too.
+    private static final int MAX_STALLS = 20;
+    private static final int MIN_STALLS = 3;
     private static final Duration WRITE_WAIT = Duration.ofMillis(50);
     private static final long MIN_PROGRESS_BYTES = 1L << 20;
     private static final Logger log = LoggerFactory.getLogger(CgroupMemory.class);
@@ -63,7 +65,7 @@ public final class CgroupMemory implements MemoryControl {
     public void pageOut(Handle handle, BooleanSupplier isWanted) throws IOException, InterruptedException {
         Cgroup cgroup = finder.find(handle).orElseThrow(() -> new IOException("the session has no memory cgroup"));
         long startNanos = System.nanoTime();
-        long progressNanos = startNanos;
+        int stalls = 0;
         long lowest = Long.MAX_VALUE;
         while (isWanted.getAsBoolean() && System.nanoTime() - startNanos < PAGE_OUT_TIMEOUT.toNanos()) {
             if (Thread.interrupted()) throw new InterruptedException();
@@ -71,11 +73,11 @@ public final class CgroupMemory implements MemoryControl {
             long charged = cgroup.chargedBytes();
             if (charged <= lowest - MIN_PROGRESS_BYTES) {
                 lowest = charged;
-                progressNanos = System.nanoTime();
-            } else if (System.nanoTime() - progressNanos > STALL_TIMEOUT.toNanos()) return;
-            // The kernel gives up on pages that are still on their way to the disk.
-            else if (cgroup.isWriting()) Thread.sleep(WRITE_WAIT);
-            else if (isFinished) return;
+                stalls = 0;
+            } else if (cgroup.isWriting()) {
+                // The kernel skips pages that are still on their way to the disk.
+                Thread.sleep(WRITE_WAIT);
+            } else if (++stalls >= (isFinished ? MIN_STALLS : MAX_STALLS)) return;
         }
     }
 

@@ -23,7 +23,7 @@ public final class MemoryControlChecks {
     /// Holds 60 MiB of random data until the file `go` exists. Then runs that file, and checks the data.
     private static final String HOLD = """
             cd "$TMPDIR"; dd if=/dev/urandom of=data bs=1M count=60 conv=fsync
-            dd if=data bs=60M count=1 | { until [ -s go ]; do sleep 0.1; done; . ./go; cmp - data && echo intact; }
+            dd if=data bs=60M count=1 | { until [ -s go ]; do sleep 0.5; done; . ./go; cmp - data && echo intact; }
             sleep 600""";
 
     private final LauncherContract<?> test;
@@ -85,7 +85,9 @@ public final class MemoryControlChecks {
 
     private void sleep(Workload workload) throws Exception {
         memory.pageOut(workload.handle(), () -> true);
-        Await.until("the statistics show the sleep", () -> use(workload).residentBytes() < 10 * MIB);
+        Await.until(
+                "the statistics show the sleep, instead of " + use(workload),
+                () -> use(workload).residentBytes() < 10 * MIB);
     }
 
     private String awaitKill(Workload workload, MemoryCounters before) throws Exception {

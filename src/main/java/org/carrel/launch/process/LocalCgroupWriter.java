@@ -21,33 +21,46 @@ import org.carrel.launch.MemoryRules;
 /// A write that reclaims memory returns only when the kernel is done, or after a signal. A child process therefore
 /// does the writing. Its script also restores what it has changed, even if Carrel is killed in the meantime.
 final class LocalCgroupWriter implements CgroupWriter {
+    /// Defines a function that writes for a fifth of a second. On a busy machine, timeout(1) would use up that time to
+    /// start its command. The script leads its own process group.
+    private static final String WRITE_BRIEFLY = """
+            write_briefly() {
+              trap : TERM
+              (sleep 0.2; kill -TERM -$$) &
+              (echo "$1" >"$2")
+              status=$?
+              trap '' TERM
+              kill -TERM -$$
+            }
+            """;
+
     /// A session with a guarantee starts with a swappiness of 0. After a sleep, its RAM may have been given to others,
     /// so swapping must remain possible.
-    private static final String PAGE_OUT_V1 = """
+    private static final String PAGE_OUT_V1 = WRITE_BRIEFLY + """
             read -r old <memory.swappiness && echo 100 >memory.swappiness || exit 3
-            timeout 0.2 echo 0 >memory.force_empty
-            status=$?
+            write_briefly 0 memory.force_empty
             echo $((old > 0 ? old : 1)) >memory.swappiness
             exit $status
             """;
 
-    private static final String PAGE_OUT_V2 = """
+    private static final String PAGE_OUT_V2 = WRITE_BRIEFLY + """
             read -r swap <memory.swap.max && read -r bytes <memory.current && [ -w memory.reclaim ] || exit 3
             [ "$swap" != 0 ] || cat memory.max >memory.swap.max || exit 3
-            exec timeout 0.2 echo "$bytes" >memory.reclaim
+            write_briefly "$bytes" memory.reclaim
+            exit $status
             """;
 
     /// Lowers the limit for a moment, so that the kernel chooses the process and counts the kill as usual.
     private static final String ENFORCE_LIMIT_V2 = """
             read -r limit <memory.max && read -r swap <memory.swap.max && echo 0 >memory.swap.max || exit 3
-            timeout 2 echo "$1" >memory.max
+            timeout 5 echo "$1" >memory.max
             echo "$limit" >memory.max
             echo "$swap" >memory.swap.max
             """;
 
-    /// The exit statuses of a write after which the kernel could reclaim no more, and of timeout(1).
+    /// The exit statuses of a write after which the kernel could reclaim no more, and of an interrupted write.
     private static final int INCOMPLETE = 1;
-    private static final int TIMED_OUT = 124;
+    private static final int TIMED_OUT = 143;
     private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(1);
     /// A lower limit would kill all of a session's processes instead of the largest.
     private static final long MIN_ENFORCED_BYTES = 16L << 20;

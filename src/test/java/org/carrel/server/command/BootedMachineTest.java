@@ -257,6 +257,6 @@ class BootedMachineTest {
     }
 
     private static String cgroupOf(String session) {
-        return "/sys/fs/cgroup/carrel.slice/carrel-" + session + ".scope";
+        return "/sys/fs/cgroup/carrel.slice/*/carrel-" + session + ".scope";
     }
 }
