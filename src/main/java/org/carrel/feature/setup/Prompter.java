@@ -39,6 +39,15 @@ final class Prompter {
         return given.isPresent() ? given.get() : parser.apply(read(flags, question + " (yes, no)", "no", parser));
     }
 
+    /// Asks an optional question. Without a terminal or a valid answer, the suggestion applies.
+    <T> T offer(String question, String suggestion, Function<String, T> parser) {
+        try {
+            return parser.apply(read("", question, suggestion, parser));
+        } catch (CommandException unanswered) {
+            return parser.apply(suggestion);
+        }
+    }
+
     /// Validates and remembers the value of a flag.
     <T> T accept(String flag, String text, Function<String, T> parser) throws CommandException {
         try {

@@ -17,6 +17,7 @@ import org.carrel.config.SettingsCheck;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.UserId;
 import org.carrel.server.FeatureSet;
+import org.carrel.server.host.SystemPackages;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Option;
             "",
             "Example:",
             "  sudo carrel setup",
-            "  sudo carrel setup --install rstudio  add RStudio to a server that is set up"
+            "  sudo carrel setup --install rstudio  add RStudio to a server that is set up",
+            "  sudo carrel setup --swap 16G         add only a swap file"
         })
 final class SetupCommand extends ConsoleCommand {
     @Mixin
@@ -42,6 +44,12 @@ final class SetupCommand extends ConsoleCommand {
 
     @Mixin
     RStudioQuestions rstudioQuestions = new RStudioQuestions();
+
+    @Option(
+            names = "--swap",
+            paramLabel = "SIZE",
+            description = "Size of a swap file for sleeping sessions, such as 16G, or none. It will hold users' data.")
+    Optional<String> swap = Optional.empty();
 
     @Option(names = "--yes", description = "Skip the confirmation prompt. This does not accept any terms.")
     boolean yes;
@@ -53,7 +61,7 @@ final class SetupCommand extends ConsoleCommand {
     private final Supplier<Configuration> configuration;
     private final Path root;
 
-    /// @param root the root of the file system in which to look for RStudio Server
+    /// @param root the root of the file system in which to look for RStudio Server and swap
     SetupCommand(FeatureSet features, Supplier<Configuration> configuration, Path root) {
         this.features = features;
         this.configuration = configuration;
@@ -64,34 +72,62 @@ final class SetupCommand extends ConsoleCommand {
     public Integer call() throws IOException, InterruptedException, CommandException {
         if (!dryRun) LocalServer.requireService();
         Prompter prompter = new Prompter(environment());
+        List<SetupPlan.Step> swapSteps =
+                swapFile().steps(swap.isPresent() ? prompter.accept("--swap", swap.get(), SwapFile::parseSize) : 0);
         Optional<LocalServer> current =
                 configuration.get().load() instanceof Configuration.Loaded.Usable(var old, var _)
                         ? Optional.of(new LocalServer(old, old.http().listen(), features, environment()))
                         : Optional.empty();
-        if (questions.namesOnlySoftware()
-                && current.filter(LocalServer::isSetUp).isPresent()) addSoftware(prompter, current.orElseThrow());
-        else setUp(prompter, current.map(LocalServer::previous).orElse(List.of()));
+        if (!swapSteps.isEmpty() && questions.namesNothing()) addSwap(prompter, swapSteps);
+        else if (questions.namesOnlySoftware()
+                && current.filter(LocalServer::isSetUp).isPresent())
+            addSoftware(prompter, current.orElseThrow(), swapSteps);
+        else setUp(prompter, current.map(LocalServer::previous).orElse(List.of()), swapSteps);
         return ExitCode.OK.code();
     }
 
-    private void setUp(Prompter prompter, List<Settings.Listen> previous)
+    private void setUp(Prompter prompter, List<Settings.Listen> previous, List<SetupPlan.Step> swapSteps)
             throws IOException, InterruptedException, CommandException {
         SetupAnswers answers = questions.ask(prompter);
         SetupPlan plan = SetupPlan.of(answers, configuration.get(), this::printProgress);
         LocalServer server = new LocalServer(plan.settings(), previous, features, environment());
-        List<SetupPlan.Step> steps =
-                planSoftware(prompter, answers.software(), server).around(plan.steps(server), server);
+        List<SetupPlan.Step> steps = new ArrayList<>(swapSteps);
+        steps.addAll(planSoftware(prompter, answers.software(), server).around(plan.steps(server), server));
         printSummary(plan, steps);
         if (dryRun) return;
         server.requireFreePorts();
-        confirmAndRun(
-                prompter,
-                steps,
-                () -> printResult(plan, new FirstAdministrator(server.client(), answers.administrator()).ensure()));
+        confirmAndRun(prompter, steps, () -> {
+            if (swap.isEmpty() && !swapFile().machineHasSwap()) offerSwap(prompter);
+            printResult(plan, new FirstAdministrator(server.client(), answers.administrator()).ensure());
+        });
+    }
+
+    /// This question comes last and needs no answer, because existing scripts type their answers in a fixed order.
+    private void offerSwap(Prompter prompter) throws InterruptedException {
+        try {
+            long bytes = yes ? 0 : prompter.offer(SwapFile.QUESTION, "none", SwapFile::parseSize);
+            if (bytes > 0) {
+                swapFile().turnOn(bytes);
+                println("The swap file is on, and is listed in /etc/fstab.");
+                return;
+            }
+        } catch (IOException failed) {
+            println("Could not add the swap file: " + failed.getMessage());
+        }
+        println("\nIdle sessions cannot sleep without swap. To add a swap file, run: carrel setup --swap 16G");
+    }
+
+    private void addSwap(Prompter prompter, List<SetupPlan.Step> steps) throws InterruptedException, CommandException {
+        printList("Steps:", steps.stream().map(SetupPlan.Step::title).toList());
+        if (!dryRun) confirmAndRun(prompter, steps, () -> println("\nThe swap file is on."));
+    }
+
+    private SwapFile swapFile() {
+        return new SwapFile(root, SystemPackages.machine(this::printProgress));
     }
 
     /// Leaves the settings file and the users as they are.
-    private void addSoftware(Prompter prompter, LocalServer server)
+    private void addSoftware(Prompter prompter, LocalServer server, List<SetupPlan.Step> swapSteps)
             throws IOException, InterruptedException, CommandException {
         List<SetupPlan.Step> start = new ArrayList<>(List.of(new SetupPlan.Step("Reload Carrel", server::reload)));
         List<String> warnings = List.of();
@@ -102,8 +138,9 @@ final class SetupCommand extends ConsoleCommand {
                     "Apply the settings and apps, if the cluster shares them", server::applyIfShared));
             warnings = List.of(SetupMessages.APPLY_WARNING, "install the software on the other nodes yourself");
         }
-        List<SetupPlan.Step> steps =
-                planSoftware(prompter, questions.askSoftware(prompter), server).around(start, server);
+        List<SetupPlan.Step> steps = new ArrayList<>(swapSteps);
+        steps.addAll(
+                planSoftware(prompter, questions.askSoftware(prompter), server).around(start, server));
         printList("Steps:", steps.stream().map(SetupPlan.Step::title).toList());
         printList("Warnings:", warnings);
         if (server.settings().http().contentDomain().isEmpty())

@@ -168,8 +168,15 @@ final class SetupQuestions {
 
     /// Returns whether `--install` is the only one of these flags that was given.
     boolean namesOnlySoftware() {
-        return install.filter(list -> !list.equals("none")).isPresent()
-                && cluster == null
+        return install.filter(list -> !list.equals("none")).isPresent() && namesNoSettings();
+    }
+
+    boolean namesNothing() {
+        return install.isEmpty() && namesNoSettings();
+    }
+
+    private boolean namesNoSettings() {
+        return cluster == null
                 && !acceptTerms
                 && Stream.of(https, host, sessionDomain, administrator, certificate, key, proxy)
                         .allMatch(Optional::isEmpty)

@@ -61,6 +61,15 @@ class SetupTest {
     }
 
     @Test
+    void a_swap_file_is_planned_only_on_request() {
+        assertThat(dryRun(0, PROXY + REST + " --yes")).doesNotContain("swap");
+        assertThat(dryRun(0, PROXY + REST + " --swap none")).doesNotContain("swap");
+        assertThat(dryRun(0, PROXY + REST + " --swap 2G")).contains("will hold users' data", "Start Carrel");
+        assertThat(dryRun(0, "--swap 2G")).contains("will hold users' data").doesNotContain("Start Carrel");
+        assertThat(dryRun(2, "--swap 16")).contains("at least 64M");
+    }
+
+    @Test
     void the_terms_are_accepted_only_explicitly() {
         String flags = AUTOMATIC + " --session-domain none --yes" + REST;
         assertThat(dryRun(2, flags)).contains("--accept-terms", "https://localhost:1/dir");
