@@ -78,32 +78,33 @@ class LinkTest {
             slowUploads(page);
             for (int round = 0; round < ROUNDS; round++) {
                 String what = "seed " + seed + ", round " + round;
-                if (round % 3 == 1) {
-                    page.locator("#burst").click();
+                int before = resumes(page);
+                boolean inBurst = round % 3 == 1;
+                if (inBurst) {
+                    clickByScript(page, "burst");
                     ticks += BURST;
                 } else if (round % 3 == 2) {
                     page.locator("#file").setInputFiles(file);
                     uploads++;
                 }
-                page.locator("#count").click();
+                count(page, inBurst);
                 clicks++;
                 // This sleep only randomizes the time of the kill.
                 TimeUnit.MILLISECONDS.sleep(random.nextInt(1200));
-                int before = resumes(page);
                 carrel.kill9();
                 for (int i = random.nextInt(4); i > 0; i--) {
-                    page.locator("#count").click();
+                    count(page, inBurst);
                     clicks++;
                 }
                 carrel.startAgain();
                 long back = System.currentTimeMillis();
+                awaitTicks(page, ticks);
                 awaitResume(page, before, what);
                 resumed.add(Math.max(0, lastEvent(page) - back));
                 assertThat(page.locator("#page")).hasText(Integer.toString(clicks), within());
                 assertThat(page.locator("#total")).hasText(Integer.toString(clicks), within());
                 if (uploads > 0)
                     assertThat(page.locator("#got")).hasText(uploads + " " + UPLOAD + " " + digest, within());
-                awaitTicks(page, ticks);
                 assertThat(page.locator("#tick")).hasText(Integer.toString(ticks), within());
                 assertThat(page.evaluate("() => window.ticks"))
                         .as(what)
@@ -160,7 +161,20 @@ class LinkTest {
         PortalSignInSteps.signIn(page, carrel, user);
         page.navigate(carrel.portal() + "/app/desk");
         assertThat(page.locator("#page")).hasText("0", within());
+        page.setDefaultTimeout(TIMEOUT_MILLIS);
         return page;
+    }
+
+    /// A mouse click takes several calls to the page. When R gets more CPU than the browser, each of them waits
+    /// behind the outputs of a burst, and the click ends only with the burst.
+    private static void count(Page page, boolean inBurst) {
+        if (inBurst) clickByScript(page, "count");
+        else page.locator("#count").click();
+    }
+
+    /// Waits for Shiny's timer, which would otherwise send two clicks as one.
+    private static void clickByScript(Page page, String id) {
+        page.evaluate("id => new Promise(sent => { document.getElementById(id).click(); setTimeout(sent) })", id);
     }
 
     /// Throttles uploads, because on the loopback interface they would finish before they could be interrupted.
@@ -197,10 +211,17 @@ class LinkTest {
                 .longValue();
     }
 
-    /// The timeout applies to each step, because the time for a whole burst depends on the CPU share that R gets.
+    /// Waits as long as outputs keep arriving, because the time for a whole burst depends on the CPU that R and the
+    /// browser get. The page keeps the time, since a call from outside would wait behind the outputs.
     private static void awaitTicks(Page page, int ticks) {
-        for (int count = Math.max(0, ticks - BURST); count <= ticks; count += BURST / 20)
-            page.waitForFunction("count => window.ticks.length > count", count, waitOptions());
+        page.evaluate("""
+                async ([ticks, timeout]) => {
+                  let count = -1, deadline = Infinity;
+                  while (window.ticks.length <= ticks && Date.now() < deadline) {
+                    await new Promise(next => setTimeout(next, 50));
+                    if (window.ticks.length > count) [count, deadline] = [window.ticks.length, Date.now() + timeout];
+                  }
+                }""", List.of(ticks, TIMEOUT_MILLIS));
     }
 
     private static Page.WaitForFunctionOptions waitOptions() {
