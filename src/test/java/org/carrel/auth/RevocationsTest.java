@@ -15,6 +15,7 @@ import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class RevocationsTest {
     }
 
     @Test
+    @Tag("slow")
     void too_many_revocations_end_the_oldest_sign_ins_of_all_users() throws IOException {
         Map<String, Instant> many = new HashMap<>();
         for (int i = 0; i < Revocations.MAX_SIGN_OUTS; i++)

@@ -26,6 +26,7 @@ import org.carrel.domain.app.FrameworkHints;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -373,6 +374,7 @@ class LiveAppCatalogTest {
     }
 
     @Test
+    @Tag("slow")
     void a_file_that_is_cut_at_any_character_changes_nothing_for_30_seconds() throws Exception {
         fixture().file(COMPLETE);
         LiveAppCatalog catalog = open();

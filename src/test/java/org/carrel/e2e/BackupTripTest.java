@@ -10,14 +10,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.carrel.support.FreePort;
 import org.carrel.support.ProgramJar;
-import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Backs up a running Carrel, and restores it on the same machine after its settings, state and home directories are
 /// lost.
 @Tag("slow")
-@DefaultTier
 class BackupTripTest {
     private static final String PASSPHRASE = "three quiet desks\n";
 

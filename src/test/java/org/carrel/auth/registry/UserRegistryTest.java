@@ -27,6 +27,7 @@ import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -225,6 +226,7 @@ class UserRegistryTest {
     }
 
     @Test
+    @Tag("slow")
     void the_file_stays_small_however_often_people_sign_in() throws Exception {
         for (int i = 0; i < 2_100; i++) {
             clock.advance(Duration.ofHours(1));

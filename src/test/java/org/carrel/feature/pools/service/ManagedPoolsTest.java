@@ -298,6 +298,7 @@ class ManagedPoolsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_manager_with_a_different_key_terminates_a_machine_only_when_forced() throws Exception {
         try (ManagedPoolFixture fixture = ManagedPoolFixture.warm(1, 2)) {
             ManagedPools one = fixture.pools();
@@ -335,6 +336,7 @@ class ManagedPoolsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_bad_image_causes_launches_to_back_off() throws Exception {
         try (ManagedPoolFixture fixture = ManagedPoolFixture.warm(1, 3)) {
             fixture.ec2.bootBehavior(BootBehavior.DIES_WHEN_READY);

@@ -26,6 +26,7 @@ import org.carrel.feature.publishing.model.Deployment.State;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class VersionHistoryTest {
@@ -89,6 +90,7 @@ class VersionHistoryTest {
 
     /// With seed 1183, the nodes disagree about the former version unless the store sends the record again.
     @Test
+    @Tag("slow")
     void nodes_converge_although_each_prunes_what_it_has_received_so_far() throws Exception {
         for (int seed = 1180; seed < 1200; seed++) {
             Random random = new Random(seed);
