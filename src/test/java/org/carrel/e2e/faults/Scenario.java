@@ -100,6 +100,21 @@ final class Scenario {
         model.fault = Fault.NONE;
         Log.line("the fault is repaired");
         check();
+        if (fault.destroysDisk()) checks.retry(() -> acceptLostHomes(victim));
+    }
+
+    /// Follows the alert about homes that were destroyed before their first replica, which later backups would
+    /// otherwise report as missing. The checks have already looked for every file that had to survive.
+    private static String acceptLostHomes(Gateway victim) throws Exception {
+        List<String> owners = victim.list("troubles").stream()
+                .filter(alert -> alert.path("key").asText().equals("files.lost"))
+                .filter(alert -> alert.at("/values/node").asText().equals(victim.toString()))
+                .map(alert -> alert.at("/values/users").asText())
+                .toList();
+        for (String owner : owners)
+            victim.withAdminToken("POST", "homes/" + owner + "/move", Map.of("to", victim.toString(), "files", false))
+                    .require();
+        return "accepted the loss of these homes: " + owners;
     }
 
     /// Ensures that the fault strikes while some data is not yet replicated, or has only just reached the victim.

@@ -51,7 +51,9 @@ final class HomeRecovery {
     private static final AlertType LOST = AlertType.error(
                     "files.lost",
                     "the files of {users} are missing on {node} and have no replica",
-                    "Restore the files from a backup. Otherwise, the next session starts with an empty home directory")
+                    "Restore the files from a backup, or accept the loss with `carrel home move {users} {node}"
+                            + " --without-files`. Until then, backups can count as incomplete, and a new session starts"
+                            + " with an empty home directory")
             .per("users");
 
     private static final Logger log = LoggerFactory.getLogger(HomeRecovery.class);

@@ -236,6 +236,11 @@ class HomeRecoveryTest {
         lab.settle();
         assertThat(n1.problems()).containsExactly("the files of ada are missing on n1 and have no replica");
         assertThat(n1.homes.homeProblem(NOTEBOOK)).isEmpty();
+
+        assertThat(n1.move(false).reason()).isEmpty();
+        lab.settle();
+        assertThat(n1.problems()).isEmpty();
+        assertThat(n1.home()).isDirectory();
     }
 
     @Test
