@@ -145,6 +145,19 @@ public final class KindRegistry {
                         .noneMatch(Container.Volume::isPersonal);
     }
 
+    /// Returns whether a course may start the app for a student. The app must not need the student's choices, run a
+    /// publisher's code, or take a GPU or an engine's allocation.
+    public boolean supportsEarlyStart(App app) {
+        return keepsFiles(app)
+                && app.storage().isEmpty()
+                && app.service().isEmpty()
+                && app.attachment().isEmpty()
+                && app.launching().published().isEmpty()
+                && app.choices().offered().isEmpty()
+                && app.demand().gpus() == 0
+                && !app.runsOnEngine();
+    }
+
     public ProxyRules rules(KindId id) {
         KindDriver kind = kinds.get(id);
         return kind == null ? ProxyRules.PLAIN : kind.rules();

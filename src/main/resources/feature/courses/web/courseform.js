@@ -32,6 +32,7 @@ export function courseForm({ apps, groups }, course) {
     h("p.hint", {}, t("courses.zone", plan)),
     plan.reserve < 100 && field("reserve", { type: "number", min: 50, max: 100, value: plan.reserve }),
     h("div", { hidden: !apps.some((app) => app.warms) }, check("warm", "yes", t("courses.field.warm"), plan.warm), h("p.hint", {}, t("courses.warm-hint"))),
+    h("div", { hidden: !apps.some((app) => app.editor) }, check("editors", "yes", t("courses.field.editors"), plan.editors === true), h("p.hint", {}, t("courses.editors-hint"))),
     wrong,
     h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.cancel")), submit),
   );
@@ -78,6 +79,7 @@ function read(said) {
     minutes: (minutes(String(said.get("until"))) - minutes(String(said.get("from"))) + DAY_MINUTES) % DAY_MINUTES,
     weeks: Number(said.get("weeks")),
     warm: said.has("warm"),
+    editors: said.has("editors"),
     reserve: Number(said.get("reserve") ?? 100),
   };
 }

@@ -92,7 +92,7 @@ function forecast(course) {
       next.lackingBytes > 0 && h("li", {}, n("courses.machine", Math.ceil(next.lackingMillis / 1000), { memory: bytes(next.lackingBytes) })),
     ),
     plan.reserve < 100 && h("p.soft", {}, t("courses.reserved", { percent: plan.reserve })),
-    h("p.soft", {}, !plan.warm || !appsOf(plan).some((app) => app.warms) ? t("courses.cold") : isNear ? n("courses.ready", next.ready) : t("courses.warms")),
+    h("p.soft", {}, !appsOf(plan).some((app) => (plan.warm && app.warms) || (plan.editors && app.editor)) ? t("courses.cold") : isNear ? n("courses.ready", next.ready) : t("courses.warms")),
   ];
 }
 

@@ -42,6 +42,7 @@ public final class CourseFixture {
                 store,
                 catalog,
                 _ -> true,
+                _ -> true,
                 () -> people,
                 () -> new KnownNodes(nodes),
                 key -> new HomeLocation.Local(Optional.ofNullable(homes.get(key.owner()))),

@@ -243,6 +243,7 @@ public final class NodeMessages {
             @Nullable Integer gpus,
             @Nullable List<String> gpuNames,
             @Nullable Map<String, String> choices,
+            @Nullable Instant unopenedUntil,
             @Nullable String account,
             @Nullable String publishedApp,
             @Nullable String release,

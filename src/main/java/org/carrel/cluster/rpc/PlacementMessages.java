@@ -5,6 +5,7 @@ import static org.carrel.cluster.rpc.NodeMessageCodec.requireField;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +91,8 @@ final class PlacementMessages {
             @Nullable Long waitedMillis,
             long againMillis,
             @Nullable Integer gpus,
-            @Nullable Map<String, String> choices)
+            @Nullable Map<String, String> choices,
+            @Nullable Instant unopenedUntil)
             implements Call {
         @Override
         public PlacementCall call() {
@@ -103,7 +105,7 @@ final class PlacementMessages {
                             fencingTokenOf(turn),
                             Optional.ofNullable(waitedMillis).map(PlacementMessages::clampDuration),
                             clampDuration(againMillis)),
-                    NodeMessageCodec.selection(choices));
+                    NodeMessageCodec.selection(choices).withUnopenedUntil(Optional.ofNullable(unopenedUntil)));
         }
     }
 
@@ -114,7 +116,8 @@ final class PlacementMessages {
             long epoch,
             long waitedMillis,
             @Nullable Map<String, String> choices,
-            @Nullable Boolean fresh)
+            @Nullable Boolean fresh,
+            @Nullable Instant unopenedUntil)
             implements Call {
         @Override
         public PlacementCall call() {
@@ -124,7 +127,9 @@ final class PlacementMessages {
                     fencingTokenOf(turn),
                     epoch,
                     clampDuration(waitedMillis),
-                    NodeMessageCodec.selection(choices).withFresh(Boolean.TRUE.equals(fresh)));
+                    NodeMessageCodec.selection(choices)
+                            .withFresh(Boolean.TRUE.equals(fresh))
+                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil)));
         }
     }
 
@@ -279,6 +284,7 @@ final class PlacementMessages {
     /// @param warm null if the node runs an older version without warm sessions
     /// @param choices null if the node runs an older version that ignores the selected options
     /// @param fresh null if the node runs an older version that always restores the saved workspace
+    /// @param earlyStarts null if the node runs an older version that would treat an early start as the user's own
     record Report(
             LoadJson load,
             long epoch,
@@ -292,7 +298,8 @@ final class PlacementMessages {
             @Nullable Boolean warm,
             @Nullable String obstacle,
             @Nullable Boolean choices,
-            @Nullable Boolean fresh)
+            @Nullable Boolean fresh,
+            @Nullable Boolean earlyStarts)
             implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
@@ -378,7 +385,7 @@ final class PlacementMessages {
                         at.map(NodeName::value).orElse(null));
             case PlacementCall.ForQuota(var quota) -> QuotaMessages.toJson(quota);
             case PlacementCall.Query(
-                    NodeEvent.Query(var key, var demand, var once, var asker, var turn, var waited, var again),
+                    NodeEvent.Query(var key, var demand, var once, var asker, var turn, var waited, var again, var _),
                     var selection) ->
                 new Look(
                         NodeMessageCodec.toJson(key),
@@ -390,7 +397,8 @@ final class PlacementMessages {
                         waited.map(Duration::toMillis).orElse(null),
                         again.toMillis(),
                         NodeMessageCodec.zeroToNull(demand.gpus()),
-                        NodeMessageCodec.toJson(selection));
+                        NodeMessageCodec.toJson(selection),
+                        selection.unopenedUntil().orElse(null));
             case PlacementCall.Reserve(var key, var once, var turn, var epoch, var waited, var selection) ->
                 new Reserve(
                         NodeMessageCodec.toJson(key),
@@ -399,7 +407,8 @@ final class PlacementMessages {
                         epoch,
                         waited.toMillis(),
                         NodeMessageCodec.toJson(selection),
-                        selection.fresh() ? true : null);
+                        selection.fresh() ? true : null,
+                        selection.unopenedUntil().orElse(null));
             case PlacementCall.Withdraw(NodeEvent.Withdraw(var key, var once, var extent, var because)) ->
                 new Withdraw(
                         NodeMessageCodec.toJson(key),
@@ -414,7 +423,9 @@ final class PlacementMessages {
     static PlacementReply reply(PlacementCall call, Answer answer) {
         boolean choicesIgnored = call instanceof PlacementCall.Query(var ask, var selection)
                 && answer instanceof Report report
-                && (!selection.isEmpty() && report.choices() == null || selection.fresh() && report.fresh() == null);
+                && (!selection.isEmpty() && report.choices() == null
+                        || selection.fresh() && report.fresh() == null
+                        || selection.isEarlyStart() && report.earlyStarts() == null);
         return choicesIgnored && answer.reply() instanceof PlacementReply.OfAgent(NodeAnswer.Report report)
                 ? new PlacementReply.OfAgent(report.withProblem(Optional.of(CHOICES_UNSUPPORTED)))
                 : answer.reply();
@@ -459,6 +470,7 @@ final class PlacementMessages {
                         report.canceled(),
                         report.warm(),
                         report.problem().orElse(null),
+                        true,
                         true,
                         true);
             case NodeAnswer.Current now ->

@@ -109,7 +109,8 @@ public record Choices(List<Choice> offered, Selection made) {
             made.put(choice.name(), option.name());
             variables.put(choice.variable(), option.name());
         }
-        return chosen.with(variables).withChoices(new Choices(offered, new Selection(made, wanted.fresh())));
+        return chosen.with(variables)
+                .withChoices(new Choices(offered, new Selection(made, wanted.fresh(), wanted.unopenedUntil())));
     }
 
     private Optional<Choice> choice(String name) {

@@ -2,8 +2,10 @@ package org.carrel.domain.app;
 
 import static org.carrel.domain.Require.require;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -11,7 +13,9 @@ import java.util.stream.Collectors;
 /// @param options at most `Choices.MAX_CHOICES` options, keyed by the name of the choice and sorted for display
 /// @param fresh whether to delete the saved workspace instead of restoring it. This applies to one start, so a session
 ///     does not store it
-public record Selection(Map<String, String> options, boolean fresh) {
+/// @param unopenedUntil present if a course, and not the user, asks for the session. The session keeps this value
+///     until it is opened, and otherwise ends at this time (docs/adr/0102)
+public record Selection(Map<String, String> options, boolean fresh, Optional<Instant> unopenedUntil) {
     public static final Selection NONE = new Selection(Map.of());
 
     public Selection {
@@ -24,11 +28,19 @@ public record Selection(Map<String, String> options, boolean fresh) {
     }
 
     public Selection(Map<String, String> options) {
-        this(options, false);
+        this(options, false, Optional.empty());
     }
 
     public Selection withFresh(boolean isFresh) {
-        return new Selection(options, isFresh);
+        return new Selection(options, isFresh, unopenedUntil);
+    }
+
+    public Selection withUnopenedUntil(Optional<Instant> until) {
+        return new Selection(options, fresh, until);
+    }
+
+    public boolean isEarlyStart() {
+        return unopenedUntil.isPresent();
     }
 
     /// Parses the format that `toString` produces.

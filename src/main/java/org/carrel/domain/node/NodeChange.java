@@ -17,7 +17,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.sharing.Sharing;
-import org.carrel.domain.user.Owner.Role;
 
 /// A mutable working copy of a `NodeState`, which applies one event and is then discarded.
 final class NodeChange {
@@ -69,9 +68,11 @@ final class NodeChange {
                 answer = new NodeAnswer.Current(sessions.session(id));
             }
             case NodeEvent.Retire(var id, var reason) ->
-                sessions.session(id)
-                        .filter(session -> session.owner().is(Role.WARM))
-                        .ifPresent(session -> sessions.stop(id, reason));
+                sessions.session(id).filter(Session::isUnclaimed).ifPresent(session -> sessions.stop(id, reason));
+            case NodeEvent.Opened(var id) -> {
+                sessions.onOpened(id);
+                answer = new NodeAnswer.Current(sessions.session(id));
+            }
             case NodeEvent.Extend(var id, var by) ->
                 answer = new NodeAnswer.Current(sessions.session(id)
                         .filter(session ->
@@ -96,6 +97,7 @@ final class NodeChange {
     }
 
     Step step() {
+        if (draining) sessions.stopUnopened();
         seats.settle();
         sessions.settle();
         return new Step(
@@ -139,18 +141,18 @@ final class NodeChange {
         if (seats.findFreeSeat(start).isPresent()) return grant(start, request);
         Optional<String> never = Shortage.permanent(rules, start.app().demand());
         if (never.isPresent()) return new NodeAnswer.Impossible(never.get());
-        NodeLoad load = sessions.load(start.key());
+        NodeLoad load = sessions.load(start.key(), start.app().choices().made().isEarlyStart());
         Resources charge = load.charge(start.app());
         Optional<String> shortage = Shortage.of(rules, charge, load.withIdleAsleep())
                 .map(sessions.guests()::explain)
-                .or(() -> heldForOthers(request, charge, waited));
+                .or(() -> heldForOthers(request, load, charge, waited));
         if (shortage.isPresent()) return new NodeAnswer.Full(shortage.get(), rules.retryAfter());
         return grant(start, request);
     }
 
-    private Optional<String> heldForOthers(IdempotencyKey request, Resources demand, Duration waited) {
+    private Optional<String> heldForOthers(IdempotencyKey request, NodeLoad load, Resources demand, Duration waited) {
         List<Waiter<Resources>> before = waitersAhead(request, waited);
-        if (hasRoom(request.key(), demand, before)) return Optional.empty();
+        if (hasRoom(load, demand, before)) return Optional.empty();
         int ahead = before.size();
         return Optional.of("the free capacity on " + rules.node() + " is reserved for " + ahead
                 + (ahead == 1 ? " user who has" : " users who have") + " waited longer");
@@ -175,15 +177,16 @@ final class NodeChange {
                     .ifPresent(waited ->
                             queue = queue.addOrRenew(request, ask.demand(), waited, ask.retryInterval(), now));
         List<Waiter<Resources>> before = waitersAhead(request, ask.waited().orElse(Duration.ZERO));
+        NodeLoad load = sessions.load(ask.key(), ask.isEarlyStart());
         boolean seat = seats.anyFree(ask.key());
         return new NodeAnswer.Report(
-                sessions.load(ask.key()),
+                load,
                 epoch,
                 draining,
                 existingSession,
                 later,
                 contested,
-                seat || hasRoom(ask.key(), ask.demand(), before),
+                seat || hasRoom(load, ask.demand(), before),
                 before.size(),
                 canceled,
                 seat || sessions.warm(ask.key().app()).findAny().isPresent(),
@@ -217,8 +220,8 @@ final class NodeChange {
 
     /// Returns whether the session fits after the queued requests in `before` have taken their capacity. A queued
     /// request that does not fit takes nothing.
-    private boolean hasRoom(SessionKey key, Resources demand, List<Waiter<Resources>> before) {
-        NodeLoad load = sessions.load(key);
+    private boolean hasRoom(NodeLoad current, Resources demand, List<Waiter<Resources>> before) {
+        NodeLoad load = current;
         for (Waiter<Resources> waiter : before) if (load.fits(waiter.wants())) load = load.plus(waiter.wants());
         return load.fits(demand);
     }

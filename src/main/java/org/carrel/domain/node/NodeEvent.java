@@ -72,10 +72,27 @@ public sealed interface NodeEvent {
             String requester,
             FencingToken token,
             Optional<Duration> waited,
-            Duration retryInterval)
+            Duration retryInterval,
+            boolean isEarlyStart)
             implements NodeEvent {
+        public Query(
+                SessionKey key,
+                Resources demand,
+                String requestId,
+                String requester,
+                FencingToken token,
+                Optional<Duration> waited,
+                Duration retryInterval) {
+            this(key, demand, requestId, requester, token, waited, retryInterval, false);
+        }
+
+        /// Returns this query for a session that a course requests. Such a request never joins the queue.
+        public Query forEarlyStart() {
+            return new Query(key, demand, requestId, requester, token, Optional.empty(), retryInterval, true);
+        }
+
         public Query withDemand(Resources other) {
-            return new Query(key, other, requestId, requester, token, waited, retryInterval);
+            return new Query(key, other, requestId, requester, token, waited, retryInterval, isEarlyStart);
         }
     }
 
@@ -137,8 +154,14 @@ public sealed interface NodeEvent {
 
     record Stop(SessionId id, End reason) implements NodeEvent {}
 
-    /// Stops a warm session, unless a user has claimed it in the meantime.
-    record Retire(SessionId id, End reason) implements NodeEvent {}
+    /// The first request has arrived for a session that a course started early.
+    record Opened(SessionId id) implements NodeEvent {}
+
+    /// Stops a warm or unopened session, unless a user has claimed it in the meantime.
+    record Retire(SessionId id, End reason) implements NodeEvent {
+        /// A request to stop a session for this reason only retires it, because the sender's view may be outdated.
+        public static final End EVICTED = new End.Stopped("this node: a user needed its room");
+    }
 
     /// Reports the latest resource usage of the users who work on this node without going through Carrel.
     record GuestsMeasured(Guests guests) implements NodeEvent {}

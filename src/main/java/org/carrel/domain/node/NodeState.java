@@ -23,7 +23,6 @@ import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.sharing.Sharing;
-import org.carrel.domain.user.Owner.Role;
 
 /// The state machine for the sessions of one node. It enforces capacity and unique session keys, queues starts, and
 /// ends sessions.
@@ -247,9 +246,9 @@ public final class NodeState {
                 .toList();
     }
 
-    /// Returns false for unclaimed warm sessions, which are evicted when other sessions need their capacity.
+    /// Returns false for warm and unopened sessions, which are evicted when other sessions need their capacity.
     static boolean isInUse(Entry entry) {
-        return !entry.session().owner().is(Role.WARM);
+        return !entry.session().isUnclaimed();
     }
 
     /// Returns false only for an unclaimed warm session that is stopping or has ended.

@@ -42,7 +42,7 @@ final class SessionTransitions {
     /// The time allowed for persisting the owner of a claimed warm session.
     static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final End EVICTED = new End.Stopped("this node: a user needed its room");
+    private static final End NOT_OPENED = new End.Idle("the session was started for a class, but was not opened");
 
     private final NodeRules rules;
     private final Instant now;
@@ -104,8 +104,8 @@ final class SessionTransitions {
 
     /// Returns the load that a new session with this key competes with. Warm sessions do not count against a user's
     /// session, because they can be evicted.
-    NodeLoad load(SessionKey key) {
-        return key.owner().is(Role.WARM)
+    NodeLoad load(SessionKey key, boolean isEarlyStart) {
+        return isEarlyStart || key.owner().is(Role.WARM)
                 ? load(_ -> true, guests).with(overcommit).withIdleAwake()
                 : usersLoad();
     }
@@ -164,13 +164,29 @@ final class SessionTransitions {
         return Optional.of(session);
     }
 
-    /// Stops warm sessions, newest first, until the load is low enough. A new session waits until the stopped
+    /// Turns an unopened session into an ordinary one, which counts as started now.
+    void onOpened(SessionId id) {
+        Entry entry = entries.get(id);
+        if (entry == null || !entry.session().isUnopened() || !(entry.state() instanceof Ready ready)) return;
+        Session session = entry.session();
+        Session opened = session.claimed(session.key(), now, ready)
+                .boundTo(session.account())
+                .withSharing(session.sharing());
+        put(new Entry(opened, entry.startTimeout(), entry.app(), Optional.empty()));
+    }
+
+    void stopUnopened() {
+        for (Entry entry : entries.in(Group.UNSTEADY))
+            if (entry.session().isUnopened()) stop(entry.session().id(), NOT_OPENED);
+    }
+
+    /// Stops unclaimed sessions, newest first, until the load is low enough. A new session waits until the stopped
     /// sessions have exited.
     private void stopWarmUntil(Predicate<NodeLoad> isLowEnough) {
         for (Entry entry : List.copyOf(entries.in(Group.UNSTEADY)).reversed()) {
             if (NodeState.isInUse(entry) || !NodeState.stays(entry)) continue;
             if (isLowEnough.test(load(NodeState::stays, guests))) return;
-            stop(entry.session().id(), EVICTED);
+            stop(entry.session().id(), NodeEvent.Retire.EVICTED);
         }
     }
 
@@ -386,7 +402,13 @@ final class SessionTransitions {
                     boolean prober = workload.isPresent();
                     if (isPast(prober ? deadline.plus(rules.launchGrace()) : deadline)) onStartTimeout(entry, workload);
                 }
-                case Ready ready -> {}
+                case Ready ready -> {
+                    if (entry.session()
+                            .chosen()
+                            .unopenedUntil()
+                            .filter(this::isPast)
+                            .isPresent()) stop(entry.session().id(), NOT_OPENED);
+                }
                 case Draining(var workload, var deadline, var reason) -> {
                     if (isPast(deadline)) forceStop(entry, workload, reason);
                 }

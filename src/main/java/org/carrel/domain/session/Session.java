@@ -129,8 +129,18 @@ public record Session(
         return key.app();
     }
 
-    /// Returns this warm session assigned to a user.
-    public Session claimed(SessionKey by, Instant at, SessionState.Starting next) {
+    /// Returns whether a course started this session for its owner, who has not opened it.
+    public boolean isUnopened() {
+        return chosen.isEarlyStart();
+    }
+
+    /// Returns whether the session is warm or unopened. It holds nobody's work, so it gives way to any user.
+    public boolean isUnclaimed() {
+        return owner().is(Owner.Role.WARM) || isUnopened();
+    }
+
+    /// Returns this unclaimed session assigned to a user.
+    public Session claimed(SessionKey by, Instant at, SessionState next) {
         return new Session(
                 id,
                 by,
@@ -140,7 +150,7 @@ public record Session(
                 at,
                 next,
                 Sharing.NONE,
-                chosen,
+                chosen.withUnopenedUntil(Optional.empty()),
                 gpus,
                 Optional.empty(),
                 publishedApp,

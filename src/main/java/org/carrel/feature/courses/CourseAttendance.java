@@ -48,7 +48,8 @@ public record CourseAttendance(
             unreachable.addAll(ended.unreachable());
         }
         List<Session> sessions = known.values().stream()
-                .filter(it -> course.includesSession(it.key(), members)
+                .filter(it -> !it.isUnopened()
+                        && course.includesSession(it.key(), members)
                         && meeting.overlaps(new Meeting(it.since(), endOf(it))))
                 .sorted(Comparator.comparing(Session::owner).thenComparing(Session::since))
                 .toList();

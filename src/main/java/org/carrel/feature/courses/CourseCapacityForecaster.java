@@ -136,8 +136,8 @@ public final class CourseCapacityForecaster {
     /// Warm sessions are left out, because they can be evicted. The participants' sessions are left out, because
     /// the forecast adds a new session for each participant.
     private List<Remaining> remainingSessions(List<Course> together, Meeting meeting) {
-        Stream<Session> others = view.reachableSessions()
-                .filter(it -> it.state().isLive() && !it.owner().is(Role.WARM));
+        Stream<Session> others =
+                view.reachableSessions().filter(it -> it.state().isLive() && !it.isUnclaimed());
         for (Course course : together) {
             Set<Owner> members = members(course).stream().map(Principal::user).collect(Collectors.toSet());
             others = others.filter(it -> !course.includesSession(it.key(), members)

@@ -21,7 +21,7 @@ public record CourseInfo(
     /// @param lackingBytes the additional memory needed for the sessions that fit on no node
     /// @param lackingMillis the additional millicores needed for those sessions
     /// @param enough if the course's `reserve` were lowered to this percentage, all sessions would fit
-    /// @param ready the number of warm sessions that are currently available
+    /// @param ready the number of warm sessions and unopened editors that are currently available
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ForecastInfo(
             Instant from,

@@ -61,7 +61,7 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
     private ForecastInfo info(Course course, Forecast forecast) {
         long ready = views.current()
                 .reachableSessions()
-                .filter(it -> it.owner().is(Owner.Role.WARM)
+                .filter(it -> it.isUnclaimed()
                         && course.apps().contains(it.app())
                         && it.state() instanceof SessionState.Ready)
                 .count();
@@ -111,7 +111,8 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
                                 app.withSelection(Selection.NONE).demand().memoryBytes(),
                                 used.get(app.id().value()),
                                 courses.supportsWarm().test(app),
-                                managed.contains(app)))
+                                managed.contains(app),
+                                courses.startsEarly().test(app)))
                         .toList(),
                 members.entrySet().stream()
                         .map(it -> new CourseGroup(it.getKey(), it.getValue()))

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param warm whether sessions are started in advance; defaults to true
 /// @param reserve the percentage of an app's memory and cores that is reserved for each session during a meeting;
 ///     defaults to 100
+/// @param editors whether each student's own editors are started before a meeting; defaults to false
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CourseRequest(
         String title,
@@ -37,7 +38,8 @@ public record CourseRequest(
         int minutes,
         @Nullable Integer weeks,
         @Nullable Boolean warm,
-        @Nullable Integer reserve) {
+        @Nullable Integer reserve,
+        @Nullable Boolean editors) {
     private static final int MAX_NAME_LENGTH = 80;
     private static final int MAX_GROUPS = 20;
     private static final int MAX_APPS = 10;
@@ -55,7 +57,12 @@ public record CourseRequest(
                 (int) schedule.length().toMinutes(),
                 schedule.weeks(),
                 course.warm(),
-                course.reserve());
+                course.reserve(),
+                course.editors() ? true : null);
+    }
+
+    CourseRequest withEditors(boolean isOn) {
+        return new CourseRequest(title, groups, apps, people, begins, zone, minutes, weeks, warm, reserve, isOn);
     }
 
     /// @throws IllegalArgumentException if a field is invalid; the message gives the reason
@@ -70,7 +77,8 @@ public record CourseRequest(
                 people,
                 new Schedule(firstMeeting(), Duration.ofMinutes(minutes), weeks == null ? 1 : weeks),
                 warm == null || warm,
-                reserve == null ? Course.RESERVE_ALL : reserve);
+                reserve == null ? Course.RESERVE_ALL : reserve,
+                Boolean.TRUE.equals(editors));
     }
 
     private ZonedDateTime firstMeeting() {

@@ -128,6 +128,9 @@ public record CourseResources(
             // A lower reservation applies to all users of the app, not only to the class.
             if (course.reserve() < Course.RESERVE_ALL)
                 throw call.refuse(403, "only a manager of the app " + app + " can reserve less than 100%");
+            // The members of a group have not agreed to join the lecturer's course.
+            if (course.editors() && !course.groups().isEmpty())
+                throw call.refuse(403, "only a manager of the app " + app + " can start editors for groups");
         }
     }
 

@@ -26,6 +26,7 @@ import org.carrel.feature.courses.model.Schedule;
 /// Provides all courses, together with the data needed for their forecasts and attendance.
 /// @param catalog the apps as configured, without adjustments for courses
 /// @param supportsWarm tests whether an app supports warm sessions
+/// @param startsEarly tests whether an app can be started for a student who has not asked for it
 /// @param people all users who can sign in, sorted by name
 /// @param queued the sessions that are queued for capacity at this gateway
 /// @param isReplicated whether this node's courses are replicated to other nodes
@@ -33,6 +34,7 @@ public record Courses(
         CourseStore store,
         AppCatalog catalog,
         Predicate<App> supportsWarm,
+        Predicate<App> startsEarly,
         Supplier<List<Principal>> people,
         Supplier<KnownNodes> nodes,
         Function<SessionKey, HomeLocation> homes,

@@ -35,6 +35,8 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 import org.carrel.server.WebServices;
+import org.carrel.session.Starts;
+import org.carrel.session.placement.AccountStarts;
 import org.carrel.web.page.CourseAccess;
 import org.carrel.web.page.Tab;
 
@@ -48,7 +50,9 @@ public final class CoursesFeature implements Feature {
 
     @Override
     public List<Subcommand> commands(FeatureSet features) {
-        return List.of(new Subcommand("course-files", CommandGroup.ADMINISTRATORS, 16, CourseFilesCommand::new));
+        return List.of(
+                new Subcommand("course-files", CommandGroup.ADMINISTRATORS, 16, CourseFilesCommand::new),
+                new Subcommand("course-editors", CommandGroup.ADMINISTRATORS, 16, CourseEditorsCommand::new));
     }
 
     @Override
@@ -75,6 +79,7 @@ public final class CoursesFeature implements Feature {
                     store,
                     apps,
                     node.apps.kinds::supportsWarmSessions,
+                    node.apps.kinds::supportsEarlyStart,
                     node.users::all,
                     running.placements()::knownNodes,
                     running.sessions().homes::of,
@@ -87,6 +92,7 @@ public final class CoursesFeature implements Feature {
             EnrollmentService members = new EnrollmentService(rosters, node.users.administration, node.audit);
             serveMembers(node, running, members);
             emptyDeletedGroups(node, running, records);
+            startEditors(node, running, courses, rosters, records);
             Assignments.start(node, running, assignments, rosters);
             web.addRoutes(new CourseResources(courses, web.history, mapper, members, node.audit).routes());
         };
@@ -125,6 +131,31 @@ public final class CoursesFeature implements Feature {
         DeletedCourseGroups task = new DeletedCourseGroups(node.users.administration, running.cluster()::isGateway);
         OnDemandLoop loop = node.closer.add(new OnDemandLoop("course-groups", Duration.ofSeconds(5), task));
         task.subscribe(courses, node.users.registry.records(), loop::request);
+    }
+
+    private static void startEditors(
+            NodeContext node,
+            RunningNode running,
+            Courses courses,
+            Rosters rosters,
+            ReplicatedMap<CourseRecord> records) {
+        Starts starts = new AccountStarts(
+                running.placements(),
+                running.cluster().sessions,
+                running.cluster().views,
+                node.users.statuses,
+                AccountStarts.DEFAULT_TIMEOUT);
+        EarlyEditors editors = new EarlyEditors(
+                courses,
+                node.apps.catalog(),
+                rosters::isStudent,
+                starts,
+                running.web().history,
+                running.placements()::isLeadingGateway);
+        OnDemandLoop loop = node.closer.add(new OnDemandLoop("course-editors", EarlyEditors.CHECK_INTERVAL, editors));
+        records.subscribe((_, record) -> {
+            if (record.editors().value()) loop.request();
+        });
     }
 
     private static boolean managesApps(NodeContext node, Principal who) {

@@ -96,7 +96,7 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
         long at = revision.at();
         long count = counts.of(CourseRecord.PLAN);
         if (at < count) return known;
-        Course course = plan.course(revision.id());
+        Course course = plan.withEditors(known.editors().value()).course(revision.id());
         boolean isEcho = at == count
                 && !known.equals(CourseRecord.EMPTY)
                 && known.course(revision.id()).equals(Optional.of(course));
@@ -110,6 +110,7 @@ public final class LegacyCourses implements LegacyState, LegacyCall<LegacyCourse
                 confirmed(known.times(), at, CourseRecord.Times.of(course.schedule())),
                 confirmed(known.warm(), at, course.warm()),
                 confirmed(known.reserve(), at, course.reserve()),
+                known.editors(),
                 false,
                 counts.atLeast(CourseRecord.PLAN, at));
     }

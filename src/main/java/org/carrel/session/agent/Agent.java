@@ -234,7 +234,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 guests,
                 sessionMonitor,
                 warmSupervisor);
-        this.sessionAccess = new SessionAccess(agentContext, users, viewPublisher, sessionApps, rights);
+        this.sessionAccess = new SessionAccess(agentContext, users, viewPublisher, sessionApps, rights, newSessions);
         eventLoop.open(start.effects());
         this.rotation = new LogRotation(agentContext, viewPublisher);
         sessionMonitor.open();
@@ -283,6 +283,10 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
 
     @Override
     public Optional<Session> stop(SessionId id, End reason) throws InterruptedException {
+        if (reason.equals(NodeEvent.Retire.EVICTED)) {
+            eventLoop.request(new NodeEvent.Retire(id, reason));
+            return viewPublisher.current().session(id);
+        }
         Optional<Session> session = sessionFrom(eventLoop.request(new NodeEvent.Stop(id, reason)));
         // The caller will not repeat a confirmed request, so it must survive a crash.
         session.map(Session::state)

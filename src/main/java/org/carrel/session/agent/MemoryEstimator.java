@@ -50,7 +50,7 @@ final class MemoryEstimator {
         boolean isReady = session.state() instanceof Ready;
         boolean isInternal = session.owner().is(Role.ITSELF);
         boolean isOpen = isReady
-                && !session.owner().is(Role.WARM)
+                && !session.isUnclaimed()
                 && (wasVisited || isInternal || session.owner().is(Role.SHARED));
         Instant openedAt = !isOpen ? now : before == null ? session.since() : before.openedAt();
         // The parent of forked sessions is much larger than they are.

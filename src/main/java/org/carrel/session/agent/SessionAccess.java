@@ -46,13 +46,20 @@ final class SessionAccess implements Admission {
     private final Views views;
     private final SessionApps apps;
     private final AccessRightsMonitor rights;
+    private final SessionReserver reserver;
     private final UserStatuses users;
     private final Map<SessionId, SessionRuntime> sessionRuntimes;
     private final Map<KindId, KindDriver> kinds;
     private final InstantSource time;
 
     SessionAccess(
-            AgentContext agentContext, UserStatuses users, Views views, SessionApps apps, AccessRightsMonitor rights) {
+            AgentContext agentContext,
+            UserStatuses users,
+            Views views,
+            SessionApps apps,
+            AccessRightsMonitor rights,
+            SessionReserver reserver) {
+        this.reserver = reserver;
         this.views = views;
         this.apps = apps;
         this.rights = rights;
@@ -64,13 +71,24 @@ final class SessionAccess implements Admission {
 
     @Override
     public Verdict admit(AccessRequest accessRequest) {
-        return views.current()
+        Optional<Session> allowed = views.current()
                 .session(accessRequest.session())
                 .map(this::withoutExpiredGuests)
                 .filter(session -> AccessPolicy.admits(accessRequest.by(), session, apps.rightsOf(session), users))
-                .filter(session -> supportsTraffic(session, accessRequest.kind()))
-                .map(session -> open(session, accessRequest.by()))
-                .orElseGet(Verdict.Absent::new);
+                .filter(session -> supportsTraffic(session, accessRequest.kind()));
+        if (allowed.isEmpty()) return new Verdict.Absent();
+        Session session = allowed.get();
+        if (session.state() instanceof Ready && !markOpened(session.id())) return new Verdict.NotYet(session);
+        return open(session, accessRequest.by());
+    }
+
+    private boolean markOpened(SessionId id) {
+        try {
+            return reserver.markOpened(id);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private Session withoutExpiredGuests(Session session) {

@@ -432,7 +432,7 @@ final class SessionMonitor implements AutoCloseable {
         // The app's idle policy applies only to users' sessions.
         if (target.session().owner().is(Role.ITSELF))
             return target.runtime().record().idle();
-        if (target.session().owner().is(Role.WARM) || target.session().owner().is(Role.SHARED)) return IdlePolicy.NEVER;
+        if (target.session().isUnclaimed() || target.session().owner().is(Role.SHARED)) return IdlePolicy.NEVER;
         if (ServiceKeys.isApiProcess(target.session().key())) return IdlePolicy.NEVER;
         appCatalog
                 .find(target.session().app())

@@ -143,7 +143,7 @@ record SessionRecord(
                 endedAt,
                 Optional.of(since),
                 directory,
-                chosen,
+                chosen.withUnopenedUntil(Optional.empty()),
                 gpus,
                 by.account(),
                 publishedApp,

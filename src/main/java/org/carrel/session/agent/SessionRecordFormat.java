@@ -152,6 +152,7 @@ final class SessionRecordFormat {
         if (!record.guarantees().cpu()) tree.put("cpuByUse", true);
         if (!record.guarantees().memory()) tree.put("memoryByUse", true);
         if (!record.gpus().isEmpty()) record.gpus().forEach(tree.putArray("gpuNames")::add);
+        record.chosen().unopenedUntil().ifPresent(at -> tree.put("unopenedUntil", at.toString()));
         if (!record.chosen().isEmpty()) record.chosen().options().forEach(tree.putObject("chosen")::put);
         return tree;
     }
@@ -207,7 +208,8 @@ final class SessionRecordFormat {
                 optional(tree, "endedAt", at -> Instant.parse(at.asText())),
                 optional(tree, "warmSince", at -> Instant.parse(at.asText())),
                 optional(tree, "directory", JsonNode::asText),
-                new Selection(texts(tree.path("chosen"))),
+                new Selection(texts(tree.path("chosen")))
+                        .withUnopenedUntil(optional(tree, "unopenedUntil", at -> Instant.parse(at.asText()))),
                 strings(tree.path("gpuNames")),
                 optional(tree, "account", account -> new AccountId(account.asText())),
                 optional(tree, "publishedApp", JsonNode::asText),

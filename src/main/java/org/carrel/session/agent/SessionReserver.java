@@ -1,5 +1,6 @@
 package org.carrel.session.agent;
 
+import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.carrel.auth.identity.UserStatuses;
@@ -110,13 +111,15 @@ record SessionReserver(
                 boolean usesDefaults = entry.filter(it ->
                                 !it.app().choices().withoutDefaults(selection).isEmpty())
                         .isEmpty();
+                NodeEvent.Query query = selection.isEarlyStart() ? ask.forEarlyStart() : ask;
                 yield eventLoop
                         .request(
                                 entry.isPresent() && problem.isEmpty()
-                                        ? withCharge(ask, entry.get().app().withSelection(selection))
-                                        : ask)
+                                        ? withCharge(query, entry.get().app().withSelection(selection))
+                                        : query)
                         .map(answer -> answer instanceof NodeAnswer.Report report
-                                ? (usesDefaults ? report : report.withoutWarm()).withProblem(problem)
+                                ? (usesDefaults ? report : report.withoutWarm())
+                                        .withProblem(problem.or(() -> earlyStartProblem(selection, report)))
                                 : answer);
             }
             case PlacementCall.Reserve reserve -> reserve(reserve);
@@ -135,6 +138,30 @@ record SessionReserver(
         NodeLoad load = viewPublisher.current().nodes().getFirst().load();
         return query.withDemand(
                 load.charge(agentContext.withLocalGuarantees(app).withDemand(query.demand())));
+    }
+
+    /// A problem ends the placement at once, whereas a lack of capacity would make it wait.
+    private static Optional<String> earlyStartProblem(Selection selection, NodeAnswer.Report report) {
+        boolean isNeeded = !report.hasRoom() || report.waitersAhead() > 0;
+        return selection.isEarlyStart() && isNeeded ? Optional.of("no spare capacity") : Optional.empty();
+    }
+
+    /// If a course started the session early, makes it an ordinary session. The record is written before the first
+    /// request passes, because a restarted node would otherwise stop the session as unopened.
+    /// @return false if the session is no longer ready, or if the node is too busy to decide
+    boolean markOpened(SessionId id) throws InterruptedException {
+        SessionRuntime runtime = agentContext.runtimes().get(id);
+        if (runtime == null || !runtime.record().chosen().isEarlyStart()) return true;
+        Instant now = agentContext.now();
+        runtime.recordInput(now);
+        Optional<Session> opened = eventLoop
+                .request(new NodeEvent.Opened(id))
+                .flatMap(answer -> answer instanceof NodeAnswer.Current(var session) ? session : Optional.empty())
+                .filter(session -> !session.isUnopened());
+        opened.ifPresent(session -> agentContext.updateRecord(
+                runtime,
+                known -> known.chosen().isEarlyStart() ? known.claimed(session).ready(now) : known));
+        return opened.isPresent();
     }
 
     private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {

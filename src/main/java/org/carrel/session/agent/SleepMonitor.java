@@ -181,6 +181,7 @@ final class SleepMonitor implements AutoCloseable {
         return agentContext.settings().capacity().overcommits()
                 && policy.sleepAfter().isPresent()
                 && !(session.owner() instanceof Owner.OfApp)
+                && !session.isUnopened()
                 && session.demand().gpus() == 0
                 && !retryAt.containsKey(session.id());
     }

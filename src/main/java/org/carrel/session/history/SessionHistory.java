@@ -178,7 +178,8 @@ public final class SessionHistory implements AutoCloseable {
             @Nullable String account,
             @Nullable String publishedApp,
             @Nullable String release,
-            @Nullable Workspace workspace) {
+            @Nullable Workspace workspace,
+            @Nullable Instant unopenedUntil) {
         static Line of(Session past) {
             Ended ended = (Ended) past.state();
             EndParts end = EndParts.of(ended.end());
@@ -202,7 +203,8 @@ public final class SessionHistory implements AutoCloseable {
                     past.account().map(AccountId::value).orElse(null),
                     past.publishedApp().orElse(null),
                     past.release().orElse(null),
-                    ended.end().workspace().orElse(null));
+                    ended.end().workspace().orElse(null),
+                    past.chosen().unopenedUntil().orElse(null));
         }
 
         private static String truncate(String text) {
@@ -219,7 +221,8 @@ public final class SessionHistory implements AutoCloseable {
                     since,
                     new Ended(end.end().with(Optional.ofNullable(workspace)), ended),
                     Sharing.NONE,
-                    choices == null ? Selection.NONE : new Selection(choices),
+                    new Selection(choices == null ? Map.of() : choices)
+                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil)),
                     List.of(),
                     Optional.ofNullable(account).map(AccountId::new),
                     Optional.ofNullable(publishedApp),

@@ -150,6 +150,7 @@ public final class Placements implements Starts, AutoCloseable {
                 catalog,
                 nodeTracker,
                 this::call,
+                nodes,
                 recentEnds,
                 context.ready(),
                 parts.used(),
@@ -311,6 +312,13 @@ public final class Placements implements Starts, AutoCloseable {
     public void close() {
         open.values().forEach(Placement::close);
         recentEnds.close();
+    }
+
+    /// Returns whether this node is the one gateway that acts for the cluster. During a failover, two may think so.
+    public boolean isLeadingGateway() {
+        return isGateway.getAsBoolean()
+                && context.ready().isReady()
+                && nodeTracker.quotaServer().equals(Optional.of(me));
     }
 
     public KnownNodes knownNodes() {

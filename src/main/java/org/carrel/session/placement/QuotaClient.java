@@ -4,17 +4,20 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.carrel.base.Threads;
+import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
 import org.carrel.domain.placement.PlacementStage;
@@ -63,6 +66,7 @@ final class QuotaClient {
             AppCatalog catalog,
             NodeTracker nodeTracker,
             Placements.CallSender calls,
+            Nodes nodes,
             RecentSessionEnds recentEnds,
             Placement.Readiness ready,
             UsedTime used,
@@ -125,7 +129,7 @@ final class QuotaClient {
         if (quotaServer.isEmpty()) return unanswered(start, "no server that enforces session limits is reachable");
         try {
             PlacementReply reply = parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(ask));
-            if (reply instanceof PlacementReply.OfQuota(var answer)) return check(start, answer);
+            if (reply instanceof PlacementReply.OfQuota(var answer)) return check(start, makeRoom(start, answer));
             throw new IOException("unexpected response to a quota request: " + reply);
         } catch (IOException unreachable) {
             log.warn(
@@ -134,6 +138,33 @@ final class QuotaClient {
                     unreachable.getMessage());
             return unanswered(
                     start, quotaServer.get() + ", the server that enforces session limits, is not responding");
+        }
+    }
+
+    /// If unopened sessions use up a limit, stops one of them for this request. The request then only has to wait.
+    private QuotaAnswer makeRoom(SessionRequest start, QuotaAnswer answer) throws InterruptedException {
+        if (start.selection().isEarlyStart()
+                || !(answer instanceof QuotaAnswer.LimitReached(var limit, var used, var _, var before))) return answer;
+        // Every poll and every gateway picks the same session for a place in the queue.
+        Optional<Session> unopened = parts.views()
+                .current()
+                .reachableSessions()
+                .filter(it ->
+                        it.isUnopened() && it.state().isLive() && !it.key().equals(start.key()))
+                .filter(it -> limit.scope().includes(it.key(), parts.catalog()::quotaGroup))
+                .sorted(Comparator.comparing(Session::id))
+                .skip(before)
+                .findFirst();
+        if (unopened.isEmpty()) return answer;
+        try {
+            parts.nodes().at(unopened.get().node()).stop(unopened.get().id(), NodeEvent.Retire.EVICTED);
+            return new QuotaAnswer.LimitReached(limit, used, true, before);
+        } catch (IOException failure) {
+            log.warn(
+                    "could not stop an unopened session session={} cause={}",
+                    unopened.get().id(),
+                    failure.toString());
+            return answer;
         }
     }
 

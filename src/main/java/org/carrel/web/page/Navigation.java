@@ -45,6 +45,12 @@ final class Navigation {
         return wantsPage(head) || isFrame(head) || isOwnScript;
     }
 
+    /// Returns whether a person followed a link or typed the URL.
+    static boolean isClick(RequestHead head) {
+        return wantsPage(head)
+                && head.header("Sec-Fetch-User").filter("?1"::equals).isPresent();
+    }
+
     /// Returns whether the browser is prefetching a link.
     static boolean isPrefetch(RequestHead head) {
         return head.header("Sec-Purpose").orElse("").contains("prefetch");

@@ -230,7 +230,8 @@ record StartPages(
         if (ticket.isEmpty() || !(result instanceof StartResult.Waiting))
             actions.audit().note(SessionRequestAudit.entry(key, result).withRequest(request.head()));
         return switch (result) {
-            case StartResult.Granted(var session) -> redirectToSession(request, actions.awaitFastStart(session));
+            case StartResult.Granted(var session) ->
+                redirectToNewSession(request, entry.app(), actions.awaitFastStart(session));
             case StartResult.Existing(var session) -> redirectToSession(request, session);
             case StartResult.Full(var shortage, var retryAfter) ->
                 responses.tryLaterPage(request, "full", "All servers are full right now", shortage, retryAfter);
@@ -251,6 +252,21 @@ record StartPages(
                 responses.tryLaterPage(
                         request, "impossible", "This app cannot be started", reason, Duration.ofMinutes(1));
         };
+    }
+
+    /// An editor takes seconds to start, so the browser signs in to the session's host in the meantime. That host then
+    /// redirects to the waiting page, which would lose a deep link (docs/adr/0102).
+    private Answer redirectToNewSession(Request request, App app, Session session) {
+        RequestHead head = request.head();
+        boolean signsInFirst = Navigation.isClick(head)
+                && links.addresses().get().hasOwnOrigins(head.host())
+                && head.host().equals(links.portalHost())
+                && settings.failover().keepsFiles().test(app)
+                && session.state().isLive()
+                && deepLink(request).isAppRoot();
+        return signsInFirst
+                ? PageWriter.redirect(302, links.addressOf(session, head))
+                : redirectToSession(request, session);
     }
 
     /// Redirects to the session if it is ready, and otherwise to the waiting page.

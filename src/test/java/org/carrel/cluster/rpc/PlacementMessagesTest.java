@@ -243,6 +243,7 @@ class PlacementMessagesTest {
                 false,
                 null,
                 null,
+                null,
                 null);
         List<PlacementCall> looks =
                 calls().filter(PlacementCall.Query.class::isInstance).toList();
@@ -253,6 +254,11 @@ class PlacementMessagesTest {
         PlacementCall fresh = new PlacementCall.Query(
                 ((PlacementCall.Query) looks.getFirst()).query(), Selection.NONE.withFresh(true));
         assertThat(problem(PlacementMessages.reply(fresh, older))).isPresent();
+        PlacementCall early = new PlacementCall.Query(
+                ((PlacementCall.Query) looks.getFirst()).query(),
+                Selection.NONE.withUnopenedUntil(Optional.of(Instant.EPOCH)));
+        assertThat(problem(PlacementMessages.reply(early, older))).isPresent();
+        assertThat(PlacementMessages.toJson(early).call()).isEqualTo(early);
     }
 
     private static Optional<String> problem(PlacementReply reply) {

@@ -24,7 +24,7 @@ class LegacyCoursesTest {
     private static final long STAMP = 1795341600000L;
     private static final NodeId NODE = new NodeId("0000000000000001");
     private static final CourseRequest PLAN = new CourseRequest(
-            "Statistics", List.of(), List.of("quiz"), 60, "2100-03-08T09:00", "Europe/Paris", 90, 2, true, 100);
+            "Statistics", List.of(), List.of("quiz"), 60, "2100-03-08T09:00", "Europe/Paris", 90, 2, true, 100, null);
     private static final Course COURSE = PLAN.course("c");
 
     private final ReplicatedStore store = Stores.inMemory(new TestClock());

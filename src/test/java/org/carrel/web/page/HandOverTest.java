@@ -304,6 +304,23 @@ class HandOverTest {
     }
 
     @Test
+    void a_click_signs_in_to_the_host_of_an_editor_while_the_editor_starts() {
+        fixture.agent.offer(FakeAgent.app("editor", "Editor", Audience.EVERYBODY), Optional.empty());
+        String address = click("/app/editor");
+        ada.visit(address);
+        assertThat(ada.requestedUrls.getLast()).contains("/wait/");
+        fixture.agent.ready(new SessionId(ada.requestedUrls.getLast().replaceFirst(".*/", "")));
+        ada.requestedUrls.clear();
+        assertThat(text(ada.visit(address))).isEqualTo(PortalPagesFixture.FORWARDED);
+        assertThat(ada.requestedUrls).containsExactly(address);
+        assertThat(click("/app/editor/second?to=notes")).matches("/wait/.*to=notes");
+    }
+
+    private String click(String link) {
+        return header(ada.send(TestRequest.get(link).navigation().with("Sec-Fetch-User", "?1")), "Location");
+    }
+
+    @Test
     void a_starting_session_redirects_to_the_wait_page() {
         ada.send(TestRequest.get("/app/faithful/second").navigation());
         Session second = fixture.agent.current().sessions().values().stream()

@@ -108,9 +108,10 @@ public final class PortalPagesFixture implements AutoCloseable {
     private final App site = FakeAgent.app(SITE.value(), "Site", Audience.EVERYBODY)
             .asService(new Service(List.of(), false, List.of("www.example.org", "example.org"), false));
 
-    /// Allows a session to start on another node after 2 minutes, except for apps that keep files.
+    /// Allows a session to start on another node after 2 minutes, except for apps that keep files, as `editor` does.
     private final SessionFailoverRule elsewhere = new SessionFailoverRule(
-            Optional.of(Duration.ofMinutes(2)), app -> app.where().files().orElse(false));
+            Optional.of(Duration.ofMinutes(2)),
+            app -> app.where().files().orElse(app.id().value().equals("editor")));
 
     /// The sessions that exist only in the history.
     final List<Session> pastSessions = new CopyOnWriteArrayList<>();

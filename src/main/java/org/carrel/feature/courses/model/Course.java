@@ -19,6 +19,7 @@ import org.carrel.domain.user.Principal;
 /// @param warm whether to start sessions in advance for apps that support warm sessions
 /// @param reserve the percentage of the configured memory and CPU that is reserved for each session during a meeting,
 ///     from `MIN_RESERVE` to `RESERVE_ALL`. The session's resource limits do not change
+/// @param editors whether to start each student's own editors before a meeting
 public record Course(
         String id,
         String title,
@@ -27,7 +28,8 @@ public record Course(
         int people,
         Schedule schedule,
         boolean warm,
-        int reserve) {
+        int reserve,
+        boolean editors) {
     public static final int RESERVE_ALL = 100;
     /// The lowest percentage of an app's memory and CPU that a course may reserve per session. At 50%, a node is
     /// overcommitted by a factor of two. Anything more requires a change to the settings file.
@@ -45,6 +47,19 @@ public record Course(
                 "reserve: must be between " + MIN_RESERVE + " and " + RESERVE_ALL + " percent, not " + reserve);
     }
 
+    /// Creates a course that does not start editors.
+    public Course(
+            String id,
+            String title,
+            List<String> groups,
+            List<AppId> apps,
+            int people,
+            Schedule schedule,
+            boolean warm,
+            int reserve) {
+        this(id, title, groups, apps, people, schedule, warm, reserve, false);
+    }
+
     public boolean includes(Principal person) {
         return groups.stream().anyMatch(person.groups()::contains);
     }
@@ -57,7 +72,7 @@ public record Course(
     }
 
     public Course reserving(int percent) {
-        return new Course(id, title, groups, apps, people, schedule, warm, percent);
+        return new Course(id, title, groups, apps, people, schedule, warm, percent, editors);
     }
 
     /// Returns a copy of the app that reserves less memory and CPU, according to the courses' `reserve` percentage.

@@ -30,6 +30,7 @@ public record CourseRecord(
         Latest<Times> times,
         Latest<Boolean> warm,
         Latest<Integer> reserve,
+        Latest<Boolean> editors,
         boolean deleted,
         ChangeCounts changes)
         implements Edited {
@@ -49,11 +50,13 @@ public record CourseRecord(
             Latest.initial(new Times(LocalDateTime.of(1970, 1, 1, 0, 0), "UTC", Duration.ZERO, 0)),
             Latest.initial(false),
             Latest.initial(0),
+            Latest.initial(false),
             false,
             ChangeCounts.NONE);
 
     public CourseRecord {
-        // Version 0.10.0 does not have this field.
+        // Version 0.10.0 does not have these fields.
+        editors = Objects.requireNonNullElse(editors, Latest.initial(false));
         allowedApps = Objects.requireNonNullElse(allowedApps, ALL_ALLOWED);
     }
 
@@ -83,7 +86,8 @@ public record CourseRecord(
                 people.value(),
                 times.value().schedule(),
                 warm.value(),
-                reserve.value()));
+                reserve.value(),
+                editors.value()));
     }
 
     private List<AppId> currentApps() {
@@ -113,6 +117,7 @@ public record CourseRecord(
                 above.set(times, Times.of(course.schedule()), by),
                 above.set(warm, course.warm(), by),
                 above.set(reserve, course.reserve(), by),
+                above.set(editors, course.editors(), by),
                 deleted,
                 changes);
         return next.equals(this) ? this : next.with(deleted, changes.increment(PLAN, by));
@@ -123,7 +128,8 @@ public record CourseRecord(
     }
 
     public CourseRecord with(boolean deleted, ChangeCounts changes) {
-        return new CourseRecord(title, groups, apps, allowedApps, people, times, warm, reserve, deleted, changes);
+        return new CourseRecord(
+                title, groups, apps, allowedApps, people, times, warm, reserve, editors, deleted, changes);
     }
 
     public CourseRecord merged(CourseRecord other) {
@@ -136,6 +142,7 @@ public record CourseRecord(
                 times.merged(other.times),
                 warm.merged(other.warm),
                 reserve.merged(other.reserve),
+                editors.merged(other.editors),
                 deleted || other.deleted,
                 changes.merged(other.changes));
     }
@@ -146,7 +153,7 @@ public record CourseRecord(
                 ? Map.of()
                 : Map.of(
                         "title", title, "groups", groups, "apps", apps, "people", people, "times", times, "warm", warm,
-                        "reserve", reserve);
+                        "reserve", reserve, "editors", editors);
     }
 
     @Override

@@ -103,6 +103,11 @@ public record Rosters(
                 .isPresent();
     }
 
+    /// Returns whether the user has joined the course as a student.
+    public boolean isStudent(Course course, Owner owner) {
+        return owner instanceof UserId user && enrollments.of(course.id(), user).is(CourseRole.STUDENT);
+    }
+
     public boolean hasMembers(Course course) {
         return !enrollments.listed(course.id()).isEmpty();
     }
@@ -135,6 +140,7 @@ public record Rosters(
     /// Returns whether the session runs one of the course's apps for one of its students.
     boolean includes(Course course, Session session) {
         return session.owner() instanceof UserId user
+                && !session.isUnopened()
                 && session.publishedApp().isEmpty()
                 && appsOf(course).stream().anyMatch(app -> app.id().equals(session.app()))
                 && session.account()

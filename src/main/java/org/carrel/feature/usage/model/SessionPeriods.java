@@ -96,7 +96,7 @@ public final class SessionPeriods {
                         ? Optional.of(useByRecentActivity(session, observation, now))
                         : use(session, observation, now))
                 .orElse(accounting.period().use());
-        if (!accounting.period().owner().equals(session.owner().ledgerOwner()))
+        if (!accounting.period().owner().equals(payer(session).ledgerOwner()))
             accounting = startNextPeriod(accounting, sample, until, use);
         else if (use == UsageCategory.IDLE && accounting.period().use() == UsageCategory.USED)
             accounting = startNextPeriod(
@@ -171,8 +171,8 @@ public final class SessionPeriods {
                 from,
                 from,
                 use,
-                session.owner().ledgerOwner(),
-                groups.apply(session.owner()),
+                payer(session).ledgerOwner(),
+                groups.apply(payer(session)),
                 session.app(),
                 session.node().value(),
                 observation.launcher(),
@@ -204,11 +204,16 @@ public final class SessionPeriods {
     /// Returns the initial category of a ready session. Sessions of users, service replicas and shared sessions
     /// count as used. Sessions that are waiting for a user count as warm.
     private static UsageCategory initialUse(Session session) {
-        if (!(session.owner() instanceof OfApp(var app, var role))) return UsageCategory.USED;
+        if (!(payer(session) instanceof OfApp(var app, var role))) return UsageCategory.USED;
         return switch (role) {
             case SERVICE, SHARED, STORAGE -> UsageCategory.USED;
             case ITSELF, WARM -> UsageCategory.WARM;
         };
+    }
+
+    /// A student did not ask for a session that a course started, so it is recorded as warm until it is opened.
+    private static Owner payer(Session session) {
+        return session.isUnopened() ? new OfApp(session.app().value(), Owner.Role.WARM) : session.owner();
     }
 
     private static boolean isLaunched(SessionObservation observation) {

@@ -319,6 +319,15 @@ class LecturerTest {
     }
 
     @Test
+    void a_lecturer_can_start_editors_only_for_students_who_joined() throws Exception {
+        String plan = PLAN.replace(":90", ":90,\"editors\":true");
+        assertThat(send("lea", "POST", "", plan).status()).isEqualTo(200);
+        assertThat(send("lea", "POST", "", plan.replace(":90", ":90,\"groups\":[\"staff\"]"))
+                        .status())
+                .isEqualTo(403);
+    }
+
+    @Test
     void a_lecturer_cannot_lower_the_reservation_of_an_app() throws Exception {
         assertThat(send("lea", "POST", "", PLAN.replace(":90", ":90,\"reserve\":50"))
                         .status())

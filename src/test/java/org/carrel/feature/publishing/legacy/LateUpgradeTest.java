@@ -261,7 +261,17 @@ class LateUpgradeTest {
 
     private static CourseRequest plan(int people, List<String> groups, boolean warm) {
         return new CourseRequest(
-                "Statistics", groups, List.of("quiz"), people, "2100-03-08T09:00", "Europe/Paris", 90, 2, warm, 100);
+                "Statistics",
+                groups,
+                List.of("quiz"),
+                people,
+                "2100-03-08T09:00",
+                "Europe/Paris",
+                90,
+                2,
+                warm,
+                100,
+                null);
     }
 
     private static Optional<NoticeInfo> notice(String text) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeName;
@@ -29,6 +30,7 @@ import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
@@ -44,6 +46,7 @@ class SessionPeriodsTest {
     private final Map<Instant, UsagePeriod> entered = new LinkedHashMap<>();
     private Optional<SessionPeriods.AccountingState> line = Optional.empty();
     private Instant opened = SINCE.minusSeconds(60);
+    private Selection chosen = Selection.NONE;
     private String owner = "ada";
     private SessionObservation seen = SessionObservation.NOTHING;
 
@@ -70,7 +73,10 @@ class SessionPeriodsTest {
                 new Resources(0, 0),
                 new NodeName("n1"),
                 SINCE,
-                state);
+                state,
+                Sharing.NONE,
+                chosen,
+                List.of());
         SessionPeriods.Update step = periods.observe(line, session, seen, opened, at(second));
         step.entries().forEach(usagePeriod -> entered.put(usagePeriod.from(), usagePeriod));
         line = Optional.of(step.accounting());
@@ -83,6 +89,17 @@ class SessionPeriodsTest {
             account.add(usagePeriod.owner() + " " + usagePeriod.use().word() + " "
                     + usagePeriod.length().toSeconds());
         return account;
+    }
+
+    @Test
+    void an_editor_that_started_early_costs_its_student_nothing_until_it_is_opened() {
+        chosen = Selection.NONE.withUnopenedUntil(Optional.of(at(3600)));
+        observed(0, 0, 600, 0);
+        sample(5, new Ready(WORKLOAD));
+        chosen = Selection.NONE;
+        sample(600, new Ready(WORKLOAD));
+        sample(660, new Ready(WORKLOAD));
+        assertThat(recordedPeriods()).containsExactly("_warm.faithful warm 600", "ada used 60");
     }
 
     @Test
