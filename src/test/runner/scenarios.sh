@@ -48,6 +48,14 @@ scenario_swap() {
     junit 'DockerLauncherTest#with_swap*'
 }
 
+# Let Jupyter and Shiny sleep: through restarts, behind a gateway of the last release, and under Docker.
+scenario_sleep() {
+    need_root
+    need_packages jq rsync jupyter-notebook python3-ipykernel
+    build_release "$ROOT" "${RELEASES%% *}"
+    junit SleepScenarioTest "from=$older"
+}
+
 # Check sleep, the cap on all sessions and guarantees on a booted Linux with cgroup v2.
 scenario_booted_swap() { junit BootedMemoryTest; }
 

@@ -26,6 +26,7 @@
   let error = ""; // by which the app ended this page, in its own words
   let cut; // a timer
   let asking = false;
+  let restarts = false;
   let looking = false; // at the page behind the card
   let said = "";
   let keptFrom = ""; // the end that was put off, until its machine tells the new one
@@ -281,6 +282,10 @@
   }
 
   function render() {
+    if (restarts && !asking && hasEnded()) {
+      restarts = false;
+      location.assign(state.startUrl);
+    }
     const old = root.querySelector(".bar, .veil");
     const held = root.activeElement?.dataset.act;
     const card = veiled();
@@ -329,7 +334,7 @@
       return bar;
     }
     if (asking) {
-      bar.append(element("span", {}, workspace() || t("sure")), button("yes", "danger", stop), button("no", "", () => ask(false)));
+      bar.append(element("span", {}, workspace() || t("sure")), button(restarts ? "restart" : "yes", "danger", stop), button("no", "", () => ask(false)));
       return bar;
     }
     // in a tab of its own: what was set on this page stays
@@ -344,6 +349,7 @@
     if (near() && !state.stopsAnyway) bar.append(button("keep", "keep", keep));
     if (state.state === "ready" && !silent() && !state.owner) {
       if (state.roles?.length || state.sharing) bar.append(shareButton());
+      if (state.offersRestart) bar.append(button("restart", "", () => ask(true, true)));
       bar.append(button("stop", "", () => ask(true)));
     }
     bar.append(button("other-side", "small", otherSide, arrows()), button("fold", "small", fold, chevron()));
@@ -380,7 +386,7 @@
     if ("carrelWaits" in document.documentElement.dataset) return t("owner-away");
     if (state.role) return state.role === "view" ? t("looks") : t("works");
     if (outdated()) return outdated() === "withdrawn" ? t("withdrawn") : t("superseded");
-    return "";
+    return state.offersRestart ? t("outdated") : "";
   }
 
   /** With its day when that isn't today. */
@@ -388,7 +394,7 @@
     const time = new Date(instant);
     const weekday = time.toDateString() === new Date().toDateString() ? undefined : "short";
     const locale = navigator.languages.find((tag) => tag.split("-")[0] === host.lang) ?? host.lang;
-    return new Intl.DateTimeFormat(locale, { weekday, hour: "numeric", minute: "2-digit" }).format(time);
+    return new Intl.DateTimeFormat(locale, { weekday, day: time - Date.now() > 6 * 86400e3 ? "numeric" : undefined, hour: "numeric", minute: "2-digit" }).format(time);
   }
 
   function clock(ms) {
@@ -506,7 +512,9 @@
 
   async function stop() {
     asking = false;
-    await post("stop").then(() => tell(t("stopping")), () => tell(t("failed")));
+    const isStopping = await post("stop").then(() => true, () => false);
+    restarts &&= isStopping;
+    tell(t(isStopping ? "stopping" : "failed"));
   }
 
   function tell(words) {
@@ -518,7 +526,8 @@
     }, 4000);
   }
 
-  function ask(whether) {
+  function ask(whether, toRestart = false) {
+    restarts = toRestart;
     asking = whether;
     render();
     root.querySelector(`[data-act="${whether ? "no" : "stop"}"]`)?.focus();

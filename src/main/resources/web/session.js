@@ -14,7 +14,7 @@ export function isSilent(session) {
 }
 
 export function stateOf(session) {
-  return isSilent(session) ? "silent" : session.queue ? "reserved" : session.state;
+  return isSilent(session) ? "silent" : session.queue ? "reserved" : session.asleepSince ? "asleep" : session.state;
 }
 
 export function stateWord(state) {
@@ -63,6 +63,5 @@ export function tile(title, logo) {
 }
 
 export function willStop(session) {
-  const time = Date.parse(session.stopsAt ?? "");
-  return time - now() < YEAR;
+  return Date.parse(session.stopsAt ?? "") - now() < YEAR;
 }

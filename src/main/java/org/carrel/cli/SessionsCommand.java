@@ -149,6 +149,9 @@ final class SessionsCommand extends ApiCommand {
             rows.add(row);
         }
         printTable(titles, rows);
+        long asleep = sessions.stream().filter(it -> it.asleepSince() != null).count();
+        if (asleep > 0)
+            printlnError("Asleep: " + asleep + " of " + sessions.size() + ". A session wakes when it is used.");
         sessions.stream()
                 .filter(session -> "warn".equals(session.verdict()))
                 .forEach(session -> warnOfPendingStop(session, now));

@@ -122,6 +122,7 @@ public final class Server implements AutoCloseable {
                     openCertificate(),
                     this::awaitSharedState);
             for (Feature.Startup startup : startups) startup.start(running);
+            agent().enforce(running.placements().weeklyHours());
             agent().keepWarm(running.placements()::warmShare);
 
             gateway = openGateway(running, unclaimed);

@@ -175,6 +175,9 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
+                null,
+                null,
+                null,
                 null);
     }
 
@@ -223,6 +226,9 @@ final class PortalSampleData {
                 ready ? now.plus(Duration.ofMinutes(minutesLeft)) : null,
                 null,
                 state.equals("reserved") ? 0 : null,
+                null,
+                null,
+                null,
                 null,
                 null,
                 null,
@@ -376,6 +382,9 @@ final class PortalSampleData {
                 null,
                 null,
                 true,
+                null,
+                null,
+                null,
                 null,
                 null,
                 null,

@@ -105,7 +105,8 @@ public final class NodeMessages {
             @Nullable Instant stopsAt,
             @Nullable String project,
             @Nullable Boolean anyway,
-            @Nullable String stopEffect) {}
+            @Nullable String stopEffect,
+            @Nullable Boolean outdated) {}
 
     /// @param mark an opaque cursor for the next request
     /// @param whole true if all sessions are listed, false if only the changes since the request's cursor are

@@ -52,7 +52,8 @@ final class RemoteSamples {
                 sample.verdict().stopsAnyway(),
                 sample.stopEffect() == StopEffect.LOSES
                         ? null
-                        : sample.stopEffect().name());
+                        : sample.stopEffect().name(),
+                sample.isOutdated() ? Boolean.TRUE : null);
     }
 
     /// Combines the samples from another node with their history.
@@ -80,7 +81,8 @@ final class RemoteSamples {
                 json.lastInput(),
                 verdict(json),
                 Optional.ofNullable(json.project()).filter(it -> it.length() <= MAX_PROJECT_LENGTH),
-                stopEffect(json));
+                stopEffect(json),
+                Boolean.TRUE.equals(json.outdated()));
     }
 
     private static StopEffect stopEffect(SampleJson json) {

@@ -13,6 +13,7 @@ import org.carrel.domain.session.StopEffect;
 /// @param memoryHistory the memory usage of the same samples, in bytes
 /// @param lastInput the time of the user's last activity
 /// @param project the current project directory, if the app reports one
+/// @param isOutdated whether the app's settings or packages had changed when the session last woke
 public record Sample(
         double cpuPercent,
         long memoryBytes,
@@ -22,7 +23,8 @@ public record Sample(
         Instant lastInput,
         IdleVerdict verdict,
         Optional<String> project,
-        StopEffect stopEffect) {
+        StopEffect stopEffect,
+        boolean isOutdated) {
     public Sample {
         cpuHistory = List.copyOf(cpuHistory);
         memoryHistory = List.copyOf(memoryHistory);
@@ -47,11 +49,35 @@ public record Sample(
                 lastInput,
                 verdict,
                 project,
-                StopEffect.LOSES);
+                StopEffect.LOSES,
+                false);
     }
 
     public Sample with(StopEffect effect) {
         return new Sample(
-                cpuPercent, memoryBytes, cpuHistory, memoryHistory, connections, lastInput, verdict, project, effect);
+                cpuPercent,
+                memoryBytes,
+                cpuHistory,
+                memoryHistory,
+                connections,
+                lastInput,
+                verdict,
+                project,
+                effect,
+                isOutdated);
+    }
+
+    public Sample withOutdated(boolean outdated) {
+        return new Sample(
+                cpuPercent,
+                memoryBytes,
+                cpuHistory,
+                memoryHistory,
+                connections,
+                lastInput,
+                verdict,
+                project,
+                stopEffect,
+                outdated);
     }
 }

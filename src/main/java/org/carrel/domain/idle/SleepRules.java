@@ -2,16 +2,9 @@ package org.carrel.domain.idle;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.carrel.domain.machine.SwapSpace;
-import org.carrel.domain.session.Session;
-import org.carrel.domain.session.SessionId;
-import org.carrel.domain.session.Sleep;
 
 /// The rules for sleeping sessions (docs/adr/0100).
 public final class SleepRules {
@@ -62,26 +55,6 @@ public final class SleepRules {
 
     public static long roomBytes(SwapSpace swap) {
         return Math.max(0, swap.freeBytes() - swap.totalBytes() / 20);
-    }
-
-    /// Returns the sessions that lose their extended timeout so that a tenth of the swap space becomes free. These
-    /// are the expendable sessions that have slept longest or, if those hold too little, all sessions.
-    public static Set<SessionId> displaced(Collection<Session> sessions, SwapSpace swap) {
-        long missingBytes = swap.totalBytes() / 10 - swap.freeBytes();
-        if (missingBytes <= 0) return Set.of();
-        Set<SessionId> displaced = new HashSet<>();
-        List<Session> oldestFirst = sessions.stream()
-                .filter(it -> it.state().isLive()
-                        && it.sleep().filter(Sleep::isExpendable).isPresent())
-                .sorted(Comparator.comparing(it -> it.sleep().orElseThrow().since()))
-                .toList();
-        for (Session session : oldestFirst) {
-            displaced.add(session.id());
-            missingBytes -= session.sleep().orElseThrow().swapBytes();
-            if (missingBytes <= 0) return displaced;
-        }
-        sessions.forEach(session -> displaced.add(session.id()));
-        return displaced;
     }
 
     /// Returns how long to wait before a sleeping session is paged out again. R's garbage collector keeps bringing

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.user.Owner;
 
 /// The set of sessions to which a limit applies.
@@ -27,6 +28,16 @@ public sealed interface LimitScope {
                 key.owner().equals(user) && key.app().equals(app);
             case OfApp(var app) -> key.app().equals(app);
             case OfGroup(var group) -> groups.apply(key.owner()).equals(Optional.of(group));
+        };
+    }
+
+    /// Returns whether a sleeping session counts toward this limit. A user's own limit always counts it, because waking
+    /// is never refused. An app's limit may stand for licenses, so it counts the session for as long as without sleep.
+    default boolean counts(Sleep sleep) {
+        return switch (this) {
+            case OfUser _, OfUserInApp _ -> true;
+            case OfApp _ -> !sleep.isExpendable();
+            case OfGroup _ -> false;
         };
     }
 

@@ -23,8 +23,12 @@ final class LimitUsage {
     }
 
     int of(LimitScope scope) {
-        return counts.computeIfAbsent(scope, any -> (int)
-                taken.stream().filter(key -> sessionCount.counts(scope, key)).count());
+        return counts.computeIfAbsent(scope, any -> {
+            Set<SessionKey> exempt = sessionCount.exemptKeys(scope);
+            return (int) taken.stream()
+                    .filter(key -> !exempt.contains(key) && sessionCount.counts(scope, key))
+                    .count();
+        });
     }
 
     Optional<Limit> reached(List<Limit> limits) {

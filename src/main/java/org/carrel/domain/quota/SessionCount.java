@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.user.Owner;
 
 /// The sessions of the whole cluster, as one node currently knows them.
@@ -15,7 +16,7 @@ import org.carrel.domain.user.Owner;
 public record SessionCount(List<Known> sessions, Function<Owner, Optional<String>> groups) {
     /// @param live whether the session counts toward limits
     /// @param ending whether the session still counts but is stopping
-    public record Known(SessionId id, SessionKey key, boolean live, boolean ending) {}
+    public record Known(SessionId id, SessionKey key, boolean live, boolean ending, Optional<Sleep> sleep) {}
 
     public SessionCount {
         sessions = List.copyOf(sessions);
@@ -23,6 +24,14 @@ public record SessionCount(List<Known> sessions, Function<Owner, Optional<String
 
     Set<SessionKey> liveKeys() {
         return sessions.stream().filter(Known::live).map(Known::key).collect(Collectors.toSet());
+    }
+
+    /// Returns the keys of the sessions that do not count toward a limit because they are asleep.
+    Set<SessionKey> exemptKeys(LimitScope scope) {
+        return sessions.stream()
+                .filter(it -> it.live() && !it.sleep().map(scope::counts).orElse(true))
+                .map(Known::key)
+                .collect(Collectors.toSet());
     }
 
     boolean hasLive(SessionKey key) {

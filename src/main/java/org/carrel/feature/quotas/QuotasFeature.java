@@ -17,6 +17,7 @@ import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
@@ -119,6 +120,12 @@ public final class QuotasFeature implements Feature {
                 meter,
                 baselines,
                 () -> withFolders(node, writers.find()),
+                id -> running.cluster()
+                        .views
+                        .current()
+                        .session(id)
+                        .filter(Session::isAsleep)
+                        .isPresent(),
                 running.cluster().sessions::stop,
                 homes.toFile()::getFreeSpace,
                 node.time)));

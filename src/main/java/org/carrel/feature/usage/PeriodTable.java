@@ -36,6 +36,10 @@ record PeriodTable(Connection connection) {
                     + " memory_mib_seconds = excluded.memory_mib_seconds, money = excluded.money, version = excluded.version"
                     + " where excluded.ended >= spell.ended";
     private static final String GROUP_SEPARATOR = "\n";
+    /// Follows the launcher of an idle period to mark it as asleep. Carrel 0.10.0, which may share the central
+    /// database, rejects unknown states.
+    private static final String ASLEEP_SUFFIX = "+asleep";
+
     private static final int FETCH_SIZE = 1000;
 
     /// @param version the version number to store in each row
@@ -46,12 +50,13 @@ record PeriodTable(Connection connection) {
                 row.setLong(2, period.from().toEpochMilli());
                 row.setLong(3, period.until().toEpochMilli());
                 row.setInt(4, period.subject().machine() ? 1 : 0);
-                row.setString(5, period.use().word());
+                boolean isAsleep = period.use() == UsageCategory.ASLEEP;
+                row.setString(5, (isAsleep ? UsageCategory.IDLE : period.use()).word());
                 row.setString(6, period.owner().value());
                 row.setString(7, encodeGroups(period.groups()));
                 row.setString(8, period.app().value());
                 row.setString(9, period.place());
-                row.setString(10, period.launcher());
+                row.setString(10, period.launcher() + (isAsleep ? ASLEEP_SUFFIX : ""));
                 row.setLong(11, period.drawn().cpuMillis());
                 row.setLong(12, period.drawn().memoryMibSeconds());
                 row.setLong(13, period.drawn().money());
@@ -107,16 +112,19 @@ record PeriodTable(Connection connection) {
     }
 
     private static UsagePeriod toPeriod(ResultSet row) throws SQLException {
+        String launcher = row.getString("launcher");
         return new UsagePeriod(
                 new Subject(row.getString("subject"), row.getInt("machine") != 0),
                 Instant.ofEpochMilli(row.getLong("began")),
                 Instant.ofEpochMilli(row.getLong("ended")),
-                UsageCategory.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
+                launcher.endsWith(ASLEEP_SUFFIX)
+                        ? UsageCategory.ASLEEP
+                        : UsageCategory.valueOf(row.getString("state").toUpperCase(Locale.ROOT)),
                 Owner.parse(row.getString("owner")),
                 decodeGroups(row.getString("member_of")),
                 new AppId(row.getString("app")),
                 row.getString("place"),
-                row.getString("launcher"),
+                launcher.replace(ASLEEP_SUFFIX, ""),
                 new ResourceConsumption(
                         row.getLong("cpu_millis"), row.getLong("memory_mib_seconds"), row.getLong("money")));
     }

@@ -26,6 +26,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -33,6 +34,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.Sleep;
 import org.carrel.session.StartResult;
 
 /// The Prometheus metrics. Labels contain only app IDs, states and fixed values, never user names or messages, so the
@@ -41,6 +43,7 @@ import org.carrel.session.StartResult;
 /// | Name | Labels | Meaning |
 /// |---|---|---|
 /// | `carrel_sessions` | state, app | Current sessions |
+/// | `carrel_sessions_asleep`, `carrel_sessions_swap_bytes` | | Sleeping sessions, and their memory in swap |
 /// | `carrel_session_start_seconds` | app | Time from the request until the session is ready |
 /// | `carrel_session_start_failures_total` | app, cause | Sessions that ended before they were ready |
 /// | `carrel_session_ends_total` | app, reason | Sessions that ended after they were ready |
@@ -98,6 +101,13 @@ public final class Metrics implements AutoCloseable {
                 "carrel.node.draining",
                 "1 if this node is draining and accepts no new sessions, otherwise 0",
                 node -> node.draining() ? 1 : 0);
+        gauge("carrel.sessions.asleep", "Number of ready sessions that are asleep", Map.of(), () ->
+                (double) sleeps().count());
+        gauge(
+                "carrel.sessions.swap.bytes",
+                "Amount of memory that sleeping sessions have in swap",
+                Map.of(),
+                () -> sleeps().mapToDouble(Sleep::swapBytes).sum());
     }
 
     /// Registers a gauge.
@@ -214,6 +224,12 @@ public final class Metrics implements AutoCloseable {
                                 Tags.of("app", app.getKey(), "state", state.getKey()), state.getValue())))
                 .toList();
         sessions.register(rows, true);
+    }
+
+    private Stream<Sleep> sleeps() {
+        return views.current().sessions().values().stream()
+                .filter(Session::isAsleep)
+                .flatMap(it -> it.sleep().stream());
     }
 
     private void bindNode(String name, String help, ToDoubleFunction<NodeFacts> value) {

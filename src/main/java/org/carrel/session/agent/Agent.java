@@ -57,6 +57,7 @@ import org.carrel.session.SessionExtras;
 import org.carrel.session.Sessions;
 import org.carrel.session.StartResult;
 import org.carrel.session.WarmSessionTarget;
+import org.carrel.session.WeeklyHours;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission;
 import org.carrel.session.kind.KindDriver;
@@ -415,6 +416,11 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     /// Returns the ready sessions whose workloads fork a process for each connection.
     public List<ForkingSession> forkingSessions() {
         return ForkingSession.findAll(agentContext, viewPublisher);
+    }
+
+    /// Stops extending the idle timeout for users who have no weekly hours left.
+    public void enforce(WeeklyHours hours) {
+        sessionMonitor.follow(hours);
     }
 
     /// Starts maintaining warm sessions.

@@ -45,6 +45,7 @@ import org.carrel.domain.user.Visitor;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.session.WeeklyHours;
 import org.carrel.session.kind.KindDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,6 +108,10 @@ final class SessionMonitor implements AutoCloseable {
 
     AlertSource pressureAlerts() {
         return meter;
+    }
+
+    void follow(WeeklyHours hours) {
+        sleep.follow(hours);
     }
 
     NodeGauge.Reading reading() {
@@ -266,12 +271,22 @@ final class SessionMonitor implements AutoCloseable {
         if (target.onEngine().filter(it -> !it.isConnected()).isPresent())
             throw new IOException("the session is not connected");
         Usage usage = launcher.get().usage(target.workload().handle());
+        target.runtime().checkOutdatedAfterWaking(() -> isOutdated(target.session()));
         Optional<Sleeper> sleeper = target.runtime().sleeper();
         long pageInNanos = sleeper.isPresent() ? sleeper.get().measure() : 0;
         Optional<Activity> activity = agentContext.activity(target.workload().handle());
         boolean working = depth == Depth.FULL && isWorking(target)
                 || activity.filter(Activity::working).isPresent();
         return new Measurement(depth, usage, pageInNanos, working, activity, System.nanoTime());
+    }
+
+    private boolean isOutdated(Session session) {
+        return appCatalog
+                .find(session.key())
+                .filter(entry -> entry.problem().isEmpty())
+                .filter(entry ->
+                        new LaunchSettingsFile(agentContext, session.id()).differsFrom(entry.app(), session.chosen()))
+                .isPresent();
     }
 
     private boolean isWorking(SampleTarget target) {
@@ -391,7 +406,8 @@ final class SessionMonitor implements AutoCloseable {
                         lastInput,
                         withTimeLimit(target, verdict, now),
                         measurement.activity().flatMap(Activity::project))
-                .with(stopEffect(session, measurement.working()));
+                .with(stopEffect(session, measurement.working()))
+                .withOutdated(runtime.isOutdated());
     }
 
     private StopEffect stopEffect(Session session, boolean isWorking) {

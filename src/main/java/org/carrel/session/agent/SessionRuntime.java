@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.machine.MemoryUse;
@@ -40,6 +41,8 @@ final class SessionRuntime {
     private volatile Optional<Instant> lastPage = Optional.empty();
     private volatile Optional<Sleeper> sleeper = Optional.empty();
     private volatile MemoryUse pagedMemory = MemoryUse.NONE;
+    private volatile boolean hasJustWoken;
+    private volatile boolean isOutdated;
     private volatile boolean visited = true;
     private volatile boolean queued;
     private volatile Optional<Instant> disconnectedSince = Optional.empty();
@@ -165,7 +168,19 @@ final class SessionRuntime {
     }
 
     void recordSleeper(Optional<Sleeper> next) {
+        hasJustWoken = sleeper.isPresent() && next.isEmpty();
         sleeper = next;
+    }
+
+    /// Runs the check if the session has woken since the last call.
+    void checkOutdatedAfterWaking(BooleanSupplier check) {
+        if (!hasJustWoken) return;
+        hasJustWoken = false;
+        isOutdated = check.getAsBoolean();
+    }
+
+    boolean isOutdated() {
+        return isOutdated;
     }
 
     /// Returns where the session's memory was when it was last measured asleep.

@@ -176,6 +176,7 @@ final class SessionStartup {
             if (engine.isPresent()) runtime.recordQueued();
             agentContext.runtimes().put(id, runtime);
             agentContext.saveStopReason(id);
+            if (agentContext.settings().capacity().overcommits()) new LaunchSettingsFile(agentContext, id).write(app);
             failpoint.at("after intent");
             if (engine.isEmpty()) runtime.recordLaunch(agentContext.now());
             Pieces extras =

@@ -19,11 +19,13 @@ import org.carrel.domain.idle.SleepRules;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.SwapSpace;
 import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.node.SwapShortage;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.MemoryControl;
+import org.carrel.session.WeeklyHours;
 import org.carrel.session.kind.KindDriver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,10 +52,15 @@ final class SleepMonitor implements AutoCloseable {
     private final Map<SessionId, Instant> retryAt = new HashMap<>();
     private final Map<SessionId, Instant> lastExtendedAt = new HashMap<>();
     private Set<SessionId> crowdedOut = Set.of();
+    private final SpentHours spentHours = new SpentHours();
     private View view = View.EMPTY;
 
     SleepMonitor(AgentContext agentContext) {
         this.agentContext = agentContext;
+    }
+
+    void follow(WeeklyHours hours) {
+        spentHours.follow(hours);
     }
 
     /// Starts a round of calls to `decide`.
@@ -61,6 +68,7 @@ final class SleepMonitor implements AutoCloseable {
         view = current;
         candidates.clear();
         swaps.clear();
+        spentHours.retain(agentContext.runtimes().keySet());
         retryAt.values().removeIf(agentContext.now()::isAfter);
         lastExtendedAt.keySet().retainAll(agentContext.runtimes().keySet());
     }
@@ -143,6 +151,7 @@ final class SleepMonitor implements AutoCloseable {
     @Override
     public void close() {
         pager.shutdownNow();
+        spentHours.close();
     }
 
     private void wake(SessionRuntime runtime) throws InterruptedException {
@@ -174,6 +183,7 @@ final class SleepMonitor implements AutoCloseable {
             return Optional.of("the server is being drained");
         if (swap.displaced().contains(session.id())) return Optional.of("the server is short of swap space");
         if (crowdedOut.contains(session.id())) return Optional.of("the server is short of memory");
+        if (spentHours.includes(session, agentContext.now())) return Optional.of("your weekly hours are used up");
         return Optional.empty();
     }
 
@@ -197,7 +207,7 @@ final class SleepMonitor implements AutoCloseable {
 
     private Swap readSwap(MemoryControl control) {
         SwapSpace space = control.swap();
-        return new Swap(space, SleepRules.displaced(view.sessions().values(), space));
+        return new Swap(space, SwapShortage.displaced(view.sessions().values(), space));
     }
 
     private boolean isEditor(Session session) {

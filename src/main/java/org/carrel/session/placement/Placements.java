@@ -49,6 +49,7 @@ import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
 import org.carrel.session.UsedTime;
 import org.carrel.session.UserChoices;
+import org.carrel.session.WeeklyHours;
 
 /// Manages this gateway's placements. A placement selects the node for one session request, and exists while that
 /// request is in progress or queued.
@@ -331,6 +332,10 @@ public final class Placements implements Starts, AutoCloseable {
                 .filter(Placement::isInLine)
                 .map(it -> it.request().key())
                 .toList();
+    }
+
+    public WeeklyHours weeklyHours() {
+        return quotaClient::areHoursSpent;
     }
 
     /// Returns the number of placements that are in progress or queued.

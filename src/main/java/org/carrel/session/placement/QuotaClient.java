@@ -82,9 +82,7 @@ final class QuotaClient {
     Optional<StartResult> check(SessionRequest start, App app) throws InterruptedException {
         View view = parts.views().current();
         Owner user = start.key().owner();
-        Allowance allowance = parts.catalog()
-                .allowance(app, user)
-                .with(parts.grants().all(), user, parts.time().instant());
+        Allowance allowance = allowance(app, user);
         boolean returns = view.live(start.key())
                 .filter(session -> view.unreachableSince(session).isEmpty())
                 .isPresent();
@@ -96,6 +94,20 @@ final class QuotaClient {
                 ? requestPermit(start, limits)
                 : unanswered(start, "this server is still joining the cluster");
         return refusal.filter(any -> !returns).map(this::withEstimatedWait);
+    }
+
+    /// See `WeeklyHours.areSpent`.
+    boolean areHoursSpent(SessionKey key) throws InterruptedException {
+        Optional<App> app = parts.catalog().definition(key.app());
+        return app.isPresent()
+                && checkBudgets(key.owner(), allowance(app.get(), key.owner()).budgets())
+                        .isPresent();
+    }
+
+    private Allowance allowance(App app, Owner user) {
+        return parts.catalog()
+                .allowance(app, user)
+                .with(parts.grants().all(), user, parts.time().instant());
     }
 
     /// Checks the user's weekly limits on session time. Time used on unreachable nodes is unknown and does not

@@ -42,7 +42,8 @@ final class QuotaServer {
                                 session.id(),
                                 session.key(),
                                 session.state().isLive(),
-                                session.state() instanceof SessionState.Draining))
+                                session.state() instanceof SessionState.Draining,
+                                session.sleep()))
                         .toList(),
                 appCatalog::quotaGroup);
     }

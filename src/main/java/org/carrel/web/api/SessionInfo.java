@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// @param queue in the state `starting`, present while the session waits for Kubernetes or Slurm to run it
 /// @param outOfMemory present if the kernel has killed one of the session's processes for lack of memory
 /// @param workspace present if the session saves its workspace when it is stopped
+/// @param asleepSince in the state `ready`, present while the session is asleep
+/// @param swapBytes the part of a sleeping session's memory that is in swap
+/// @param outdated true if the app's settings or packages had changed when the session last woke
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SessionInfo(
         String id,
@@ -72,7 +75,10 @@ public record SessionInfo(
         @Nullable PageErrorInfo pageError,
         @Nullable QueueInfo queue,
         @Nullable OutOfMemoryInfo outOfMemory,
-        @Nullable WorkspaceInfo workspace) {
+        @Nullable WorkspaceInfo workspace,
+        @Nullable Instant asleepSince,
+        @Nullable Long swapBytes,
+        @Nullable Boolean outdated) {
     /// @param message the error message; present only for callers who may read the session's log
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record PageErrorInfo(Instant at, @Nullable String message) {}

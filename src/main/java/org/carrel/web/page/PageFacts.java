@@ -399,5 +399,6 @@ public interface PageFacts {
             Map<String, String> names,
             boolean onEngine,
             @Nullable OutOfMemoryInfo outOfMemory,
-            @Nullable WorkspaceInfo workspace) {}
+            @Nullable WorkspaceInfo workspace,
+            boolean offersRestart) {}
 }

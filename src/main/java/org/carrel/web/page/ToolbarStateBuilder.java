@@ -84,7 +84,10 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                         .filter(_ -> own || participant.isPresent())
                         .map(OutOfMemoryInfo::of)
                         .orElse(null),
-                SessionMapper.workspace(session, view).orElse(null));
+                SessionMapper.workspace(session, view).orElse(null),
+                own
+                        && verdict.isPresent()
+                        && view.sample(session.id()).filter(Sample::isOutdated).isPresent());
     }
 
     private List<String> roles(Session session, RequestHead head) {

@@ -123,6 +123,7 @@ final class QuotaMapper {
     private int countSessions(LimitScope scope) {
         return (int) view.reachableSessions()
                 .filter(session -> session.state().isLive())
+                .filter(session -> session.sleep().map(scope::counts).orElse(true))
                 .filter(session -> scope.includes(session.key(), appCatalog::quotaGroup))
                 .count();
     }

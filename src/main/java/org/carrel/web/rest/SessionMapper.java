@@ -25,6 +25,7 @@ import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Principal;
 import org.carrel.session.PageErrors;
@@ -66,6 +67,7 @@ public record SessionMapper(
         Optional<Sample> sample =
                 session.state().isLive() && unreachableSince.isEmpty() ? view.sample(session.id()) : Optional.empty();
         Optional<IdleVerdict> verdict = isRunning(session) ? sample.map(Sample::verdict) : Optional.empty();
+        Optional<Sleep> sleep = session.sleep().filter(_ -> session.isAsleep());
         return new SessionInfo(
                 session.id().value(),
                 session.app().value(),
@@ -107,7 +109,10 @@ public record SessionMapper(
                                 error.last(), mayReadLog(session, viewer) ? error.message() : null))),
                 orNull(session.state().queue().map(SessionMapper::toInfo)),
                 orNull(session.memoryKill().map(OutOfMemoryInfo::of)),
-                orNull(workspace(session, view)));
+                orNull(workspace(session, view)),
+                orNull(sleep.map(Sleep::since)),
+                orNull(sleep.map(Sleep::swapBytes)),
+                orNull(sample.filter(Sample::isOutdated).map(_ -> true)));
     }
 
     /// Returns whether the session or one of its pages ended with an error.

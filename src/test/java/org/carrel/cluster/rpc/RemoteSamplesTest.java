@@ -70,7 +70,7 @@ class RemoteSamplesTest {
         Map<SessionId, Sample> known = Map.of();
         for (int i = 0; i < 100; i++) known = transfer(Map.of(ID, sample(i, new IdleVerdict.Stop("x"))), known);
         assertThat(known.get(ID).cpuHistory()).hasSize(60).endsWith(98.0, 99.0);
-        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null);
+        SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null, null);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of(ID.value(), odd), Map.of(), Set.of(ID)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of("../etc", odd), Map.of(), Set.of(ID)))

@@ -15,6 +15,7 @@ import org.carrel.domain.quota.QuotaAnswer.LimitReached;
 import org.carrel.domain.quota.QuotaAnswer.Permitted;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 
@@ -47,15 +48,25 @@ class QuotaDeciderTest {
         byte[] id = new byte[10];
         id[9] = (byte) ids;
         id[8] = (byte) (ids++ >> 8);
-        return new SessionCount.Known(SessionId.of(id), key, true, false);
+        return new SessionCount.Known(SessionId.of(id), key, true, false, Optional.empty());
     }
 
     private static SessionCount.Known ended(SessionCount.Known session) {
-        return new SessionCount.Known(session.id(), session.key(), false, false);
+        return new SessionCount.Known(session.id(), session.key(), false, false, Optional.empty());
     }
 
     private void advance(Duration time) {
         now = now.plus(time);
+    }
+
+    @Test
+    void a_sleeper_frees_its_group_seat_but_counts_for_its_user() {
+        SessionCount.Known awake = session(key("ada", "a"));
+        sessions.add(new SessionCount.Known(awake.id(), awake.key(), true, false, Optional.of(Sleep.startingAt(now))));
+        Limit group = new Limit(new LimitScope.OfGroup("people"), 1);
+        assertThat(ask(key("ada", "b"), "1", USER_LIMIT)).isInstanceOf(LimitReached.class);
+        assertThat(ask(key("ben", "a"), "2", group)).isEqualTo(new Permitted());
+        assertThat(ask(awake.key(), "3", group)).as("waking").isEqualTo(new Permitted());
     }
 
     @Test
@@ -73,7 +84,7 @@ class QuotaDeciderTest {
         assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isInstanceOf(LimitReached.class);
         sessions.add(session);
         assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isInstanceOf(LimitReached.class);
-        sessions.set(0, new SessionCount.Known(session.id(), session.key(), true, true));
+        sessions.set(0, new SessionCount.Known(session.id(), session.key(), true, true, Optional.empty()));
         assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isEqualTo(new LimitReached(USER_LIMIT, 1, true, 0));
         sessions.set(0, ended(session));
         assertThat(ask(key("ada", "b"), "2", USER_LIMIT)).isEqualTo(new Permitted());

@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.carrel.support.Needs;
+import org.carrel.support.TemporarySwap;
 import org.carrel.support.tier.LongScenario;
 import org.carrel.web.api.SessionInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A week of a small class on one server, with default settings apart from a short idle timeout at night. Each student
+/// A week of a small class on one server, with default settings apart from shorter timeouts at night. Each student
 /// uses another editor, and each day starts by checking what the students find when they return.
 @Needs({Needs.Thing.ROOT, Needs.Thing.CHROMIUM})
 @LongScenario("ordinary-week")
@@ -35,7 +38,8 @@ class OrdinaryWeekTest {
     @MethodSource("org.carrel.e2e.editors.Origin#selected")
     void students_find_their_work_every_day(Origin mode) throws Exception {
         origin = mode;
-        try (ClassServer _ = server = new ClassServer()) {
+        try (var _ = TemporarySwap.of(4L << 30);
+                ClassServer _ = server = new ClassServer()) {
             server.setUp();
             server.enroll(
                     Editor.selected().stream().map(OrdinaryWeekTest::studentOf).toList());
@@ -49,9 +53,14 @@ class OrdinaryWeekTest {
             scriptsOutlastTheNightAndAnUpgrade();
 
             day("Wednesday", this::collectResult);
+            sessionsSleep();
+
+            day("Thursday", this::continueAfterSleep);
+            // RStudio must save its workspace from swap.
+            sessionsSleep();
             server.reboot();
 
-            day("Thursday", this::continueAfterReboot);
+            day("Friday", this::continueAfterReboot);
             assertThat(server.machine.run("carrel check")).contains("0 errors");
         }
     }
@@ -142,6 +151,25 @@ class OrdinaryWeekTest {
     private void collectResult(Editor editor, Sitting sitting) throws Exception {
         assertThat(sitting.id).as("the session of %s", editor).isEqualTo(lastSessions.get(editor));
         assertThat(sitting.shell("cat ~/result")).isEqualTo("finished");
+    }
+
+    private void sessionsSleep() throws Exception {
+        configure(NEW_SETTING + "sleep: 10s\n");
+        for (String id : lastSessions.values()) {
+            SessionInfo asleep = server.await(
+                    id,
+                    "most of the session is in swap",
+                    it -> it.swapBytes() != null && it.swapBytes() > it.memoryBytes() / 2);
+            assertThat(asleep.stopsAt()).isAfter(Instant.now().plus(Duration.ofDays(6)));
+        }
+        configure(NEW_SETTING);
+    }
+
+    private void continueAfterSleep(Editor editor, Sitting sitting) throws Exception {
+        assertThat(sitting.id).as("the session of %s", editor).isEqualTo(lastSessions.get(editor));
+        assertThat(server.await(sitting.id, "the session wakes", it -> it.asleepSince() == null)
+                        .outdated())
+                .isNull();
     }
 
     private void continueAfterReboot(Editor editor, Sitting sitting) throws Exception {

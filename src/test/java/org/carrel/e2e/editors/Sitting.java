@@ -24,6 +24,10 @@ import org.carrel.support.Await;
 /// One user's visit to an editor, from signing in to closing the browser. Input goes through the page. Results come
 /// back in files, because terminals draw their text on a canvas.
 public final class Sitting implements AutoCloseable {
+    /// The toolbar's shadow root is closed, which would hide its text from the test.
+    public static final String OPEN_TOOLBAR = "const attach = Element.prototype.attachShadow;"
+            + " Element.prototype.attachShadow = function (init) { return attach.call(this, {...init, mode: 'open'}); };";
+
     static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration TERMINAL_RETRY = Duration.ofSeconds(3);
     private static final Path FILES = createSharedDirectory();
@@ -49,10 +53,7 @@ public final class Sitting implements AutoCloseable {
         context.setDefaultTimeout((double) TIMEOUT.toMillis());
         // Editors would load news and pictures from the internet.
         context.route(Pattern.compile("^https://(?![^/]*localhost|127\\.)"), Route::abort);
-        // The toolbar's shadow root is closed, which would hide its text from the test.
-        context.addInitScript(
-                "const attach = Element.prototype.attachShadow;"
-                        + " Element.prototype.attachShadow = function (init) { return attach.call(this, {...init, mode: 'open'}); };");
+        context.addInitScript(OPEN_TOOLBAR);
         Page page = context.newPage();
         return withScreenshots(page, () -> {
             page.navigate(link);

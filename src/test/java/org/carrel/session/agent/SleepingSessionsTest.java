@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -159,6 +160,26 @@ class SleepingSessionsTest {
         pass(Duration.ofMinutes(5));
         assertThat(endOf(oldest)).endsWith("the server is short of swap space");
         assertThat(session(other).isAsleep()).isTrue();
+    }
+
+    @Test
+    void sleep_does_not_let_a_user_outlast_the_weekly_limit() throws Exception {
+        agent.enforce(_ -> true);
+        SessionId id = sleeping("ada");
+        pass(Duration.ofHours(2));
+        assertThat(endOf(id)).endsWith("your weekly hours are used up");
+    }
+
+    @Test
+    void a_session_that_wakes_with_old_settings_is_outdated() throws Exception {
+        SessionId old = sleeping("ada");
+        bench.environment = Map.of("COURSE_DATA", "harvest");
+        bench.app("desk", "answers");
+        SessionId current = sleeping("ben");
+        use(current);
+        use(old);
+        AgentFixture.await(agent, view -> view.sample(old).orElseThrow().isOutdated());
+        assertThat(agent.current().sample(current).orElseThrow().isOutdated()).isFalse();
     }
 
     private SessionId start(String user) throws Exception {

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cluster.view.View;
@@ -19,6 +20,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
@@ -270,9 +272,20 @@ public final class LocalHomes implements Homes, HomeGuard {
 
     /// Returns the users whose home is used by a session on this node, or is being changed outside a session.
     Set<Owner> inUse(View view) {
+        return usedBy(view, _ -> true);
+    }
+
+    /// Returns the users whose home is used only by sessions that have been asleep for hours.
+    Set<Owner> resting(View view) {
+        Set<Owner> active = usedBy(view, session -> !session.isExpendable());
+        return inUse(view).stream().filter(user -> !active.contains(user)).collect(Collectors.toSet());
+    }
+
+    private Set<Owner> usedBy(View view, Predicate<Session> isCounted) {
         Stream<Owner> withSessions = view.sessions().values().stream()
                 .filter(session ->
                         session.node().equals(me()) && session.state().isLive())
+                .filter(isCounted)
                 .flatMap(session -> homesOf(session.key()));
         return Stream.of(withSessions, writers.stream(), attachedInUse().stream())
                 .flatMap(Function.identity())

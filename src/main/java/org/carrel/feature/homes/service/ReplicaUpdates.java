@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -60,6 +61,8 @@ final class ReplicaUpdates implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ReplicaUpdates.class);
     private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
+    /// A sleeping session rarely writes files, but it can.
+    private static final int RESTING_INTERVAL_FACTOR = 10;
     private static final Duration SHORT_TRANSFER = Duration.ofSeconds(30);
     /// How long a home may be without a reachable replica before administrators are alerted.
     private static final Duration UNPROTECTED_TIME = Duration.ofMinutes(5);
@@ -77,6 +80,7 @@ final class ReplicaUpdates implements AutoCloseable {
 
     private final TransferQueue queue = new TransferQueue(SHORT_TRANSFER);
     private Set<Owner> working = Set.of();
+    private Set<Owner> resting = Set.of();
     /// The users whose files may have changed since their last transfer started.
     private final Set<Owner> changed = ConcurrentHashMap.newKeySet();
     private final Map<Owner, Instant> lastAttempt = new ConcurrentHashMap<>();
@@ -116,7 +120,9 @@ final class ReplicaUpdates implements AutoCloseable {
     ///
     /// Home directories in use count as changed. So do those that were in use in the previous round, because their
     /// sessions may have written files since then.
-    void startRound(Set<Owner> inUse) {
+    /// @param restingNow see `LocalHomes.resting`
+    void startRound(Set<Owner> inUse, Set<Owner> restingNow) {
+        resting = restingNow;
         changed.addAll(homes.takeStarted());
         changed.addAll(inUse);
         changed.addAll(working);
@@ -169,6 +175,8 @@ final class ReplicaUpdates implements AutoCloseable {
         boolean wasEmptied =
                 home.content() == Content.FILES && replicas.stream().allMatch(Replica::isEmpty);
         Duration interval = isUrgent || wasEmptied || changed.contains(user) ? every : IDLE_INTERVAL;
+        if (resting.contains(user) && !isUrgent && !wasEmptied && !failures.has(user))
+            interval = Collections.min(List.of(every.multipliedBy(RESTING_INTERVAL_FACTOR), IDLE_INTERVAL));
         return lastAttempt.getOrDefault(user, Instant.MIN).isBefore(now.minus(interval));
     }
 

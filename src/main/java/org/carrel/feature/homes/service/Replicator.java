@@ -147,7 +147,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
         List<OtherNode> newcomers = notAsked(view);
         try {
             fetchLocations(newcomers.stream().map(OtherNode::name).collect(Collectors.toSet()));
-            updates.startRound(homes.inUse(view));
+            updates.startRound(homes.inUse(view), homes.resting(view));
             Instant now = time.instant();
             survey.refresh(view, now);
             checkHomes(view, now);

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
@@ -55,6 +56,7 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
             HomeMeter meter,
             Baselines baselines,
             Supplier<Map<Owner, Set<SessionId>>> writers,
+            Predicate<SessionId> isAsleep,
             Stopper sessions,
             LongSupplier freeBytes,
             InstantSource time) {}
@@ -124,7 +126,8 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
                             freeBytes,
                             now,
                             parts.baselines().lastAddition(user)))
-                    .filter(entry.getValue()::isDue);
+                    .filter(next -> entry.getValue()
+                            .isDue(next, next.sessions().stream().allMatch(parts.isAsleep())));
             if (due.isPresent() && measuring.add(user)) Threads.start("measure-home", () -> measure(user, due.get()));
         }
     }

@@ -18,6 +18,7 @@ import org.carrel.domain.session.SessionId;
 /// its quota can therefore start a session to clean up.
 final class HomeWatch {
     static final Duration INTERVAL = Duration.ofSeconds(30);
+    private static final Duration SLEEP_INTERVAL = Duration.ofMinutes(30);
 
     /// The growth beyond the quota that is tolerated, so that users can save their work after the warning.
     private static final int GRACE_PERCENT = 10;
@@ -55,13 +56,14 @@ final class HomeWatch {
         return last.sessions().isEmpty();
     }
 
-    boolean isDue(Attempt next) {
+    /// @param isAsleep whether all sessions are asleep
+    boolean isDue(Attempt next, boolean isAsleep) {
         if (!next.sessions().equals(last.sessions())
                 || next.limitBytes() != last.limitBytes()
                 || !next.lastAddition().equals(last.lastAddition())) return true;
         Duration pause = Duration.between(last.started(), next.started()).minus(took);
-        if (pause.compareTo(INTERVAL) >= 0 && pause.compareTo(took.multipliedBy(REGULAR_PAUSE_FACTOR)) >= 0)
-            return true;
+        if (pause.compareTo(isAsleep ? SLEEP_INTERVAL : INTERVAL) >= 0
+                && pause.compareTo(took.multipliedBy(REGULAR_PAUSE_FACTOR)) >= 0) return true;
         // Reading the free space costs almost nothing, and shows how much this home may have grown.
         long possibleBytes = bytes + Math.max(0, last.freeBytes() - next.freeBytes());
         Optional<Long> limit = Optional.of(last.limitBytes());

@@ -13,7 +13,9 @@ public enum UsageCategory {
     /// There was user activity or computation within the last `SessionPeriods.IDLE_AFTER`.
     USED,
     /// Assigned to a user who is inactive.
-    IDLE;
+    IDLE,
+    /// Asleep. Reports include the CPU time and RAM of such a period, but not its length.
+    ASLEEP;
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);

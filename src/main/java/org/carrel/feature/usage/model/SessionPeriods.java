@@ -194,6 +194,7 @@ public final class SessionPeriods {
     }
 
     private static UsageCategory useByRecentActivity(Session session, SessionObservation observation, Instant now) {
+        if (session.sleep().isPresent()) return UsageCategory.ASLEEP;
         UsageCategory use = initialUse(session);
         return use == UsageCategory.USED
                         && !observation.lastUse().plus(IDLE_AFTER).isAfter(now)

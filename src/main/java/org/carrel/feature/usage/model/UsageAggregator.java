@@ -61,7 +61,9 @@ public final class UsageAggregator {
                     whole == 0 ? period.drawn() : period.drawn().part(start, end, whole);
             // The time of a shared process is counted for its users, and the resources are counted for the process.
             long time = period.owner().is(Role.SHARED) && period.use().isSomebodys() ? 0 : end - start;
-            UsageSums sums = new UsageSums(Map.of(period.use(), time), drawn, starts, isWait ? end - start : 0);
+            Map<UsageCategory, Long> millis =
+                    period.use() == UsageCategory.ASLEEP ? Map.of() : Map.of(period.use(), time);
+            UsageSums sums = new UsageSums(millis, drawn, starts, isWait ? end - start : 0);
             for (String name : names(period.owner(), period.groups(), period.app(), period.place()))
                 add(new UsageLine(name, slot, sums));
             if (whole == 0) return;

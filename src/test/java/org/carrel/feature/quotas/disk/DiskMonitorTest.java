@@ -64,6 +64,7 @@ class DiskMonitorTest {
                 meter,
                 baselines,
                 () -> Map.of(ADA, Set.of(SESSION)),
+                _ -> false,
                 (_, _) -> isStopped = true,
                 () -> 0,
                 fastTime));

@@ -61,9 +61,10 @@ class HomeWatchTest {
     void a_home_is_measured_every_thirty_seconds() {
         measure(10);
         now = now.plusSeconds(29);
-        assertThat(watch.isDue(attempt())).isFalse();
+        assertThat(watch.isDue(attempt(), false)).isFalse();
         now = now.plusSeconds(1);
-        assertThat(watch.isDue(attempt())).isTrue();
+        assertThat(watch.isDue(attempt(), false)).isTrue();
+        assertThat(watch.isDue(attempt(), true)).as("asleep").isFalse();
     }
 
     @Test
@@ -71,25 +72,25 @@ class HomeWatchTest {
         measure(10);
         measure(1050);
         free -= 40;
-        assertThat(watch.isDue(attempt())).isFalse();
+        assertThat(watch.isDue(attempt(), false)).isFalse();
         free -= 20;
-        assertThat(watch.isDue(attempt())).isTrue();
+        assertThat(watch.isDue(attempt(), false)).isTrue();
     }
 
     @Test
     void a_home_that_is_slow_to_measure_is_measured_less_often() {
         watch.complete(attempt(), OptionalLong.of(0), now.plusSeconds(10));
         now = now.plusSeconds(209);
-        assertThat(watch.isDue(attempt())).isFalse();
+        assertThat(watch.isDue(attempt(), false)).isFalse();
         now = now.plusSeconds(1);
-        assertThat(watch.isDue(attempt())).isTrue();
+        assertThat(watch.isDue(attempt(), false)).isTrue();
     }
 
     @Test
     void a_home_is_measured_once_more_after_its_last_session() {
         measure(10);
         sessions = Set.of();
-        assertThat(watch.isDue(attempt())).isTrue();
+        assertThat(watch.isDue(attempt(), false)).isTrue();
         assertThat(watch.isFinished()).isFalse();
         measure(20);
         assertThat(watch.isFinished()).isTrue();

@@ -29,6 +29,7 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.user.Owner;
@@ -47,6 +48,7 @@ class SessionPeriodsTest {
     private Optional<SessionPeriods.AccountingState> line = Optional.empty();
     private Instant opened = SINCE.minusSeconds(60);
     private Selection chosen = Selection.NONE;
+    private Optional<Sleep> sleep = Optional.empty();
     private String owner = "ada";
     private SessionObservation seen = SessionObservation.NOTHING;
 
@@ -77,7 +79,7 @@ class SessionPeriodsTest {
                 Sharing.NONE,
                 chosen,
                 List.of());
-        SessionPeriods.Update step = periods.observe(line, session, seen, opened, at(second));
+        SessionPeriods.Update step = periods.observe(line, session.withSleep(sleep), seen, opened, at(second));
         step.entries().forEach(usagePeriod -> entered.put(usagePeriod.from(), usagePeriod));
         line = Optional.of(step.accounting());
     }
@@ -100,6 +102,24 @@ class SessionPeriodsTest {
         sample(600, new Ready(WORKLOAD));
         sample(660, new Ready(WORKLOAD));
         assertThat(recordedPeriods()).containsExactly("_warm.faithful warm 600", "ada used 60");
+    }
+
+    @Test
+    void sleep_costs_what_it_consumes_but_uses_no_hours() {
+        observed(0, 0, 0, 0);
+        sample(0, new Ready(WORKLOAD));
+        sleep = Optional.of(Sleep.startingAt(at(600)));
+        sample(600, new Ready(WORKLOAD));
+        sleep = Optional.empty();
+        observed(0, 0, 9000, 7);
+        sample(9000, new Ready(WORKLOAD));
+        sample(9060, new Ready(WORKLOAD));
+        UsageAggregator report = new UsageAggregator(new UsageQuery(
+                UsageQuery.GroupBy.ALL, List.of(SINCE, at(9999)), false, Optional.empty(), Optional.empty()));
+        entered.values().forEach(report::add);
+        UsageSums sums = report.lines().getFirst().sums();
+        assertThat(sums.time()).hasSeconds(660);
+        assertThat(sums.drawn().cpuMillis()).isEqualTo(7000);
     }
 
     @Test
