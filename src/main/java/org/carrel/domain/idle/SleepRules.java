@@ -9,7 +9,7 @@ import org.carrel.domain.machine.SwapSpace;
 /// The rules for sleeping sessions (docs/adr/0100).
 public final class SleepRules {
     /// The default idle timeout of an editor that can sleep.
-    private static final Duration EXTENDED_TIMEOUT = Duration.ofDays(7);
+    public static final Duration EXTENDED_TIMEOUT = Duration.ofDays(7);
     private static final Duration MAX_PAGE_OUT_PAUSE = Duration.ofHours(6);
     /// About twice the CPU time that the kernel was measured to need for reading a byte from swap.
     private static final long PAGE_IN_NANOS_PER_BYTE = 5;

@@ -260,7 +260,9 @@ final class SessionMonitor implements AutoCloseable {
         Sample last = samples.get(target.session().id());
         if (target.runtime().sleeper().isEmpty() || last != null && last.verdict() instanceof IdleVerdict.Stop)
             return Depth.FULL;
-        return last == null || round % ROUNDS_PER_SLEEP_SAMPLE == 0 ? Depth.USAGE : Depth.NONE;
+        // Sleepers take turns, so that no round has to measure all of them.
+        boolean hasTurn = (round + target.session().id().hashCode()) % ROUNDS_PER_SLEEP_SAMPLE == 0;
+        return last == null || hasTurn ? Depth.USAGE : Depth.NONE;
     }
 
     private Measurement measure(SampleTarget target, Depth depth) throws IOException {

@@ -102,7 +102,7 @@ final class SleepMonitor implements AutoCloseable {
             if (sleeper.isPresent()) wake(runtime);
         } else if (sleeper.isPresent()) {
             if (SleepRules.hasRoom(swap.space()))
-                sleeper.get().pageOutIfDue(pager, policy.sleepAfter().orElseThrow());
+                sleeper.get().pageOutIfDue(pager, policy.sleepAfter().orElseThrow(), isNearlyFull());
             Sleep sleep = sleeper.get().describe(ordinary instanceof IdleVerdict.Stop);
             if (!session.sleep().equals(Optional.of(sleep))) agentContext.send(new NodeEvent.Asleep(id, sleep));
         } else if (SleepRules.hasRoom(swap.space())) {
@@ -136,7 +136,7 @@ final class SleepMonitor implements AutoCloseable {
         candidate.runtime().recordSleeper(Optional.of(sleeper));
         SleepFile.write(agentContext.journal().directory(id), Optional.of(now));
         agentContext.send(new NodeEvent.Asleep(id, Sleep.startingAt(now)));
-        sleeper.pageOutIfDue(pager, candidate.sleepAfter());
+        sleeper.pageOutIfDue(pager, candidate.sleepAfter(), isNearlyFull());
         log.info(
                 "session fell asleep session={} idle_s={}",
                 id,
@@ -185,6 +185,12 @@ final class SleepMonitor implements AutoCloseable {
         if (crowdedOut.contains(session.id())) return Optional.of("the server is short of memory");
         if (spentHours.includes(session, agentContext.now())) return Optional.of("your weekly hours are used up");
         return Optional.empty();
+    }
+
+    private boolean isNearlyFull() {
+        return view.nodes().stream()
+                .anyMatch(node ->
+                        node.committed().memoryBytes() > node.capacity().total().memoryBytes() / 5 * 4);
     }
 
     private boolean maySleep(Session session, IdlePolicy policy) {

@@ -28,6 +28,7 @@ final class Sleeper {
     private final Instant lastInput;
     private volatile Optional<PageOut> lastPageOut = Optional.empty();
     private volatile boolean isPagingOut;
+    private volatile boolean isMeasured;
     private volatile long reportedSwapBytes;
 
     /// @param lastInput the last input that was known when the session was found to be idle
@@ -66,22 +67,33 @@ final class Sleeper {
         Handle handle = runtime.record().handle().orElseThrow();
         Optional<MemoryControl> control = agentContext.capability(handle, MemoryControl.class);
         if (control.isPresent()) control.get().memoryUse(handle).ifPresent(runtime::recordPagedMemory);
+        isMeasured = true;
         return SleepRules.pageInNanos(before, runtime.pagedMemory().swapBytes());
     }
 
-    void pageOutIfDue(Executor pager, Duration sleepAfter) {
+    /// @param isUrgent whether the pause between page-outs stays at its minimum
+    void pageOutIfDue(Executor pager, Duration sleepAfter, boolean isUrgent) {
+        // After a restart of Carrel, most sleepers are in swap already.
+        if (!isPagingOut
+                && lastPageOut.isEmpty()
+                && isMeasured
+                && runtime.pagedMemory().swapBytes() > runtime.pagedMemory().residentBytes())
+            lastPageOut = Optional.of(new PageOut(1, agentContext.now(), runtime.pagedMemory()));
         if (isPagingOut
-                || !lastPageOut.map(last -> isDueAgain(last, sleepAfter)).orElse(true)) return;
+                || !lastPageOut
+                        .map(last ->
+                                isDueAgain(last, SleepRules.pageOutPause(sleepAfter, isUrgent ? 1 : last.number())))
+                        .orElse(true)) return;
         isPagingOut = true;
         pager.execute(this::pageOut);
     }
 
-    private boolean isDueAgain(PageOut last, Duration sleepAfter) {
+    private boolean isDueAgain(PageOut last, Duration pause) {
         MemoryUse use = runtime.pagedMemory();
         // A page-out that ran out of time leaves much behind, although nothing has come back.
         long expectedBytes = Math.min(last.left().residentBytes(), use.totalBytes() / 4);
         return use.residentBytes() - expectedBytes >= MIN_CHANGE_BYTES
-                && !agentContext.now().isBefore(last.at().plus(SleepRules.pageOutPause(sleepAfter, last.number())));
+                && !agentContext.now().isBefore(last.at().plus(pause));
     }
 
     private void pageOut() {

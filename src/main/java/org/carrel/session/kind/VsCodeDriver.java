@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.carrel.domain.app.App;
+import org.carrel.domain.idle.SleepRules;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
@@ -71,6 +72,9 @@ public final class VsCodeDriver implements KindDriver {
         Map<String, String> environment = new TreeMap<>(app.environment());
         // The port proxy would serve the pages of any local user's server on this session's origin.
         environment.putIfAbsent("CS_DISABLE_PROXY", "true");
+        // By default, code-server ends a disconnected page's extensions and notebook kernels after three hours.
+        environment.putIfAbsent(
+                "CODE_SERVER_RECONNECTION_GRACE_TIME", Long.toString(SleepRules.EXTENDED_TIMEOUT.toSeconds()));
         return new Plan(
                 argv, environment, AppLocation.directory(app), FILES, List.of(), new Probe.Get("/healthz", 200, 200));
     }

@@ -97,6 +97,29 @@ class LedgerSchemaTest {
     }
 
     @Test
+    void sleep_is_stored_with_a_state_that_older_versions_know() throws Exception {
+        UsagePeriod asleep = new UsagePeriod(
+                new UsagePeriod.Subject("s", false),
+                Instant.EPOCH,
+                Instant.ofEpochSecond(60),
+                UsageCategory.ASLEEP,
+                new UserId("ada"),
+                Set.of(),
+                new AppId("desk"),
+                "n1",
+                "process",
+                ResourceConsumption.NOTHING);
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:")) {
+            LedgerSchema.upgrade(connection);
+            PeriodTable table = new PeriodTable(connection);
+            table.write(List.of(asleep), 1);
+            assertThat(table.changed(0, 1)).containsExactly(asleep);
+            assertThat(Sql.number(connection, "select count(*) from spell where state = 'idle'"))
+                    .isOne();
+        }
+    }
+
+    @Test
     void a_file_of_the_first_version_is_upgraded_and_keeps_its_rows() throws Exception {
         Path old = Files.createDirectory(directory.resolve("old"));
         RawDatabase raw = () -> DriverManager.getConnection("jdbc:sqlite:" + old.resolve(LedgerStore.SqliteStore.NAME));

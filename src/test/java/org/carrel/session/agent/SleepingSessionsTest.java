@@ -13,6 +13,8 @@ import org.carrel.cluster.view.View;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindTrait;
+import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.Resources;
 import org.carrel.domain.machine.SwapSpace;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -58,6 +60,7 @@ class SleepingSessionsTest {
         awaitRounds();
         assertThat(session(id).sleep().orElseThrow().since()).isEqualTo(since);
         assertThat(bench.kind.busyProbes).hasValue(probes);
+        assertThat(swap.pageOuts).hasValue(1);
         use(id);
         await(id, it -> it.sleep().isEmpty());
     }
@@ -121,6 +124,7 @@ class SleepingSessionsTest {
         pass(Duration.ofMinutes(10));
         start("ben");
         pass(Duration.ofMinutes(10));
+        Await.until("the first page-out", () -> swap.pageOuts.get() > 0);
         assertThat(swap.pageOuts).hasValue(1);
         use(first);
         Await.until("the second page-out", () -> swap.pageOuts.get() == 2);
@@ -131,7 +135,7 @@ class SleepingSessionsTest {
         swap.fails = true;
         SessionId id = start("ada");
         pass(Duration.ofHours(2));
-        await(id, it -> !it.isAsleep());
+        AgentFixture.await(agent, view -> view.sample(id).orElseThrow().verdict() instanceof IdleVerdict.Warn);
         pass(Duration.ofMinutes(5));
         assertThat(endOf(id)).endsWith("the session can no longer sleep");
     }
@@ -166,6 +170,10 @@ class SleepingSessionsTest {
     void sleep_does_not_let_a_user_outlast_the_weekly_limit() throws Exception {
         agent.enforce(_ -> true);
         SessionId id = sleeping("ada");
+        AgentFixture.await(
+                agent,
+                view -> view.sample(id).orElseThrow().verdict() instanceof IdleVerdict.Keep keep
+                        && keep.stopsAt().isBefore(bench.time.instant().plus(Duration.ofDays(1))));
         pass(Duration.ofHours(2));
         assertThat(endOf(id)).endsWith("your weekly hours are used up");
     }
@@ -180,6 +188,20 @@ class SleepingSessionsTest {
         use(old);
         AgentFixture.await(agent, view -> view.sample(old).orElseThrow().isOutdated());
         assertThat(agent.current().sample(current).orElseThrow().isOutdated()).isFalse();
+    }
+
+    @Test
+    void the_pause_between_page_outs_does_not_grow_on_a_full_node() throws Exception {
+        agent.close();
+        bench.capacity = new Capacity(new Resources(64_000, 1L << 30), 40, 4).withOvercommit(true);
+        agent = bench.open();
+        sleeping("ada");
+        for (int round = 0; round < 2; round++) {
+            awaitRounds();
+            swap.pagedOut.clear();
+            pass(Duration.ofMinutes(10));
+            Await.until("the next page-out", () -> !swap.pagedOut.isEmpty());
+        }
     }
 
     private SessionId start(String user) throws Exception {
