@@ -43,6 +43,8 @@ record EditorContractTest(Editor editor, Origin origin) {
             """;
     /// Longer than the interval of keep-alive messages and that of Carrel's samples together.
     private static final Duration QUIET = Duration.ofSeconds(30);
+    /// Keeps the default idle timeout at two hours on a machine with swap.
+    private static final String AWAKE = "sleep: never\n";
 
     private static ClassServer server;
     private static Sitting sitting;
@@ -67,7 +69,7 @@ record EditorContractTest(Editor editor, Origin origin) {
     @BeforeParameterizedClassInvocation
     static void openFirstSession(Editor editor, Origin origin) throws Exception {
         server.enroll(List.of(userOf(editor, origin)));
-        server.configure(editor, CHOICES + "env: {TERM_WEEK: one, WITHDRAWN: secret}\n");
+        server.configure(editor, CHOICES + AWAKE + "env: {TERM_WEEK: one, WITHDRAWN: secret}\n");
         sitting = server.open(userOf(editor, origin), editor, origin, "?data=rainfall");
     }
 
@@ -107,7 +109,7 @@ record EditorContractTest(Editor editor, Origin origin) {
                 .containsExactly("one", "secret", "rainfall", "0");
         endSession();
 
-        server.configure(editor, CHOICES + "env: {TERM_WEEK: two}\n");
+        server.configure(editor, CHOICES + AWAKE + "env: {TERM_WEEK: two}\n");
         server.addCoursePackage(editor);
         sitting = server.open(userOf(editor, origin), editor, origin, "?data=harvest");
 
