@@ -1,4 +1,4 @@
-# Gets what the bench needs; sourced by bench/run and bench/idle. Says what and why; installs only as root and unless --no-install.
+# Gets what the bench needs; sourced by the scripts in bench. Says what and why; installs only as root and unless --no-install.
 
 missing=
 

@@ -5,36 +5,14 @@
 //
 // The recording: {files: [{path, digest}], socket: path, steps: [{pauseMs, send, digest}]}. Paths are below the page's,
 // the first is the page; a step's digest is that of the outputs that answer it.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { openChromium } from './chromium.mjs';
 import { digest, linkMessage, outputsIn } from './shiny.mjs';
 
 const CLICKS = [0.2, 0.8, 0.4, 0.9, 0.1, 0.7, 0.3]; // where on the slider
 const THINK_MS = 750; // Shiny's slider adds 250
 const TIMEOUT_MS = 60_000;
 const [page, profile] = process.argv.slice(2);
-
-/** Chromium's DevTools protocol on descriptors 3 and 4: JSON, each message ended by a zero. */
-function devTools(chromium, hear) {
-  const waiting = new Map();
-  let held = '';
-  let last = 0;
-  chromium.stdio[4].setEncoding('utf8').on('data', (text) => {
-    const messages = (held + text).split('\0');
-    held = messages.pop();
-    for (const message of messages.map((it) => JSON.parse(it))) {
-      if (message.id) waiting.get(message.id)(message);
-      else hear(message.method, message.params);
-    }
-  });
-  return async (method, params, sessionId) => {
-    chromium.stdio[3].write(`${JSON.stringify({ id: ++last, method, params, sessionId })}\0`);
-    const { result, error } = await new Promise((resolve) => waiting.set(last, resolve));
-    if (error) throw new Error(`${method}: ${error.message}`);
-    return result;
-  };
-}
 
 const requests = [];
 const recording = { files: [], socket: '', steps: [] };
@@ -57,21 +35,11 @@ function hear(event, { requestId, url, response, timestamp }) {
   }
 }
 
-const chromium = spawn(
-  'chromium',
-  ['--headless', '--no-sandbox', '--remote-debugging-pipe', `--user-data-dir=${profile}`, '--window-size=1280,800',
-    '--disable-background-networking', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'],
-  { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] },
-);
-process.on('exit', () => chromium.kill());
 setTimeout(() => {
   throw new Error(`the app at ${page} showed no plot within ${TIMEOUT_MS} ms`);
 }, TIMEOUT_MS).unref();
 
-const browser = devTools(chromium, hear);
-const { targetId } = await browser('Target.createTarget', { url: 'about:blank' });
-const { sessionId } = await browser('Target.attachToTarget', { targetId, flatten: true });
-const tab = (method, params) => browser(method, params, sessionId);
+const { tab, close } = await openChromium(profile, 'MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', hear);
 await tab('Network.enable');
 await Promise.all([answer(), tab('Page.navigate', { url: page })]);
 const expression = 'document.querySelector(".irs-line").getBoundingClientRect().toJSON()';
@@ -87,4 +55,4 @@ for (const { requestId, path } of requests) {
   recording.files.push({ path, digest: digest(Buffer.from(body, base64Encoded ? 'base64' : 'utf8')) });
 }
 console.log(JSON.stringify(recording));
-await Promise.all([once(chromium, 'exit'), browser('Browser.close')]);
+await close();

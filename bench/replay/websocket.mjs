@@ -53,6 +53,7 @@ export async function openWebSocket(url, headers) {
         socket.write(frameOf(PONG, payload));
       }
     },
+    destroy: () => socket.destroy(),
     async close() {
       socket.write(frameOf(CLOSE, Buffer.from([0x03, 0xe8])));
       while (!(await pieces.next()).done);
