@@ -44,8 +44,8 @@ scenario_booted_memory() { junit BootedMachineTest#the_kernels_counters_tell_whi
 # Page out processes and containers to a temporary swap file, and fill the cap on all sessions.
 scenario_swap() {
     need_root
-    junit 'StarterLauncherTest#with_swap*'
-    junit 'DockerLauncherTest#with_swap*'
+    junit StarterLauncherTest
+    junit DockerLauncherTest
 }
 
 # Let Jupyter and Shiny sleep: through restarts, behind a gateway of the last release, and under Docker.
@@ -55,6 +55,9 @@ scenario_sleep() {
     build_release "$ROOT" "${RELEASES%% *}"
     junit SleepScenarioTest "from=$older"
 }
+
+# Fill a node of 8 GiB, and let all sessions allocate 800 MB at once.
+scenario_full_node() { need_root && junit FullNodeTest "gibibytes=$(size 8 3)"; }
 
 # Check sleep, the cap on all sessions and guarantees on a booted Linux with cgroup v2.
 scenario_booted_swap() { junit BootedMemoryTest; }
