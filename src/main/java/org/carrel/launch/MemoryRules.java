@@ -3,6 +3,7 @@ package org.carrel.launch;
 import static org.carrel.domain.Require.require;
 
 import java.util.OptionalInt;
+import org.carrel.base.MachineMemory;
 import org.carrel.domain.machine.ResourceLimits;
 
 /// How the kernel treats a session when memory is short, whoever creates the session's cgroup (docs/adr/0098).
@@ -18,6 +19,8 @@ public record MemoryRules(int oomScore, long swapBytes, long protectedBytes, Opt
     public static final long V1_SWAP_GAP = 1L << 20;
     /// A process's score includes its mapped libraries, even if another cgroup is charged for them.
     private static final long LIBRARY_BYTES = 256L << 20;
+    /// Carrel and the system keep a tenth of the memory, up to this amount, whatever the node's capacity is.
+    private static final long MAX_RESERVE_BYTES = 512L << 20;
 
     public static final MemoryRules DEFAULT = new MemoryRules(DEFAULT_SCORE, 0, 0, OptionalInt.empty());
 
@@ -36,13 +39,19 @@ public record MemoryRules(int oomScore, long swapBytes, long protectedBytes, Opt
                         oomScore(limits), limits.memoryBytes(), limits.guaranteedBytes(), OptionalInt.empty());
     }
 
+    /// Returns the cap that the kernel enforces. A node's capacity may exceed the machine's memory.
+    public static long capBytes(long capacity, long machine) {
+        return Math.min(capacity, machine - Math.min(machine / 10, MAX_RESERVE_BYTES));
+    }
+
     /// The kernel kills the process for which this score, plus its size in thousandths of the cap, is highest. Within
     /// a guarantee the sum stays below 1000, and without a guarantee it never does. Source:
     /// proc_pid_oom_score_adj(5).
     public static int oomScore(ResourceLimits limits) {
         if (!limits.isCapped()) return DEFAULT_SCORE;
         if (limits.guaranteedBytes() == 0) return MAX_SCORE;
-        long share = Math.ceilDiv((limits.guaranteedBytes() + LIBRARY_BYTES) * MAX_SCORE, limits.capBytes());
+        long cap = capBytes(limits.capBytes(), MachineMemory.CURRENT.usableBytes());
+        long share = Math.ceilDiv((limits.guaranteedBytes() + LIBRARY_BYTES) * MAX_SCORE, cap);
         boolean canExceed = limits.memoryBytes() > limits.guaranteedBytes();
         return Math.clamp(MAX_SCORE - share, 0, canExceed ? MAX_SCORE : DEFAULT_SCORE);
     }

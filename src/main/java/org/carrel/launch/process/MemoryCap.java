@@ -8,14 +8,13 @@ import org.carrel.base.MachineMemory;
 import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Cgroup;
+import org.carrel.launch.MemoryRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The cgroup that contains a node's sessions and limits their memory together (docs/adr/0098).
 final class MemoryCap {
     private static final long MIB = 1L << 20;
-    /// Carrel and the system keep a tenth of the memory, up to this amount, whatever the node's capacity is.
-    private static final long MAX_RESERVE_BYTES = 512 * MIB;
     private static final Logger log = LoggerFactory.getLogger(MemoryCap.class);
 
     private final Cgroup group;
@@ -52,7 +51,7 @@ final class MemoryCap {
     /// Returns the new cap. A lowered capacity takes effect only as far as the running sessions leave room.
     /// @param current the present cap, or 0
     static long size(long capacity, long machine, long current, long resident) {
-        long wanted = Math.min(capacity, machine - Math.min(machine / 10, MAX_RESERVE_BYTES));
+        long wanted = MemoryRules.capBytes(capacity, machine);
         long needed = Math.min(resident + resident / 4, current == 0 ? Long.MAX_VALUE : current);
         return Math.max(1, Math.max(wanted, needed) / MIB) * MIB;
     }
