@@ -45,6 +45,13 @@ class SleepScenarioTest {
             lab.start();
             RunningCarrel node = lab.node(1);
             RunningCarrel oldGateway = lab.node(2);
+            // Nodes that have just started can miss the deadline of a placement.
+            ThreeMachines.awaitLong(
+                    "the start is accepted",
+                    () -> oldGateway
+                                    .requestSession("ada", "{\"app\":\"notebook\",\"node\":\"n1\"}")
+                                    .statusCode()
+                            != 503);
             String id = oldGateway
                     .startAt("n1", "ada", "notebook", "default")
                     .get("id")
