@@ -41,9 +41,9 @@ class SharedScriptsTest {
 
     private volatile String script = SCRIPT;
     private volatile String extraHeaders = "";
-    private final Backend backend = Backend.answering(request -> request.line().contains(".js")
-            ? ok(HEADERS + extraHeaders, script)
-            : ok("Content-Type: text/html\r\n" + extraHeaders, PAGE));
+    /// If set, the app redirects there. The browser then arrives without a grant, as it does after a restart.
+    private volatile String ungranted = "";
+    private final Backend backend = Backend.answering(this::answer);
     private final GatewayFixture stage = new GatewayFixture().withDomain(DOMAIN);
     private final RawClient client = stage.client();
 
@@ -51,6 +51,12 @@ class SharedScriptsTest {
         ProxyRules rules = ProxyRules.PLAIN.withSharedScripts("/static/");
         stage.with(ADA_SESSION, "ada", backend.endpoint(), rules, List.of());
         stage.with(BEN_SESSION, "ben", backend.endpoint(), rules, List.of());
+    }
+
+    private String answer(Backend.ReceivedRequest request) {
+        if (!request.line().contains(".js")) return ok("Content-Type: text/html\r\n" + extraHeaders, PAGE);
+        if (ungranted.isEmpty() || request.line().contains("?direct")) return ok(HEADERS + extraHeaders, script);
+        return "HTTP/1.1 307 Temporary Redirect\r\nLocation: " + ungranted + "\r\nContent-Length: 0\r\n\r\n";
     }
 
     @AfterEach
@@ -138,7 +144,7 @@ class SharedScriptsTest {
     @Test
     @Tag("browser")
     @Needs(Needs.Thing.CHROMIUM)
-    void a_browser_downloads_a_script_once_and_recovers_if_the_shared_host_is_blocked() throws Exception {
+    void a_browser_downloads_a_script_once_and_recovers_if_the_shared_address_fails() throws Exception {
         stage.withToolbar(Files.readAllBytes(Path.of("src/main/resources/web/bar.js")));
         try (Playwright playwright = Chromium.playwright();
                 Browser browser = Chromium.launch(playwright)) {
@@ -150,6 +156,9 @@ class SharedScriptsTest {
                 assertThat(visit(page, mode, BEN_SESSION, "editor")).isGreaterThan(BYTES);
                 assertThat(visit(page, mode, ADA_SESSION, "editor")).isLessThan(BYTES);
             }
+            ungranted = "http:" + location(request(DOMAIN, ADA_SESSION)).replace("/static", "x/static");
+            assertThat(visit(page, DOMAIN, ADA_SESSION, "editor")).isGreaterThan(BYTES);
+            ungranted = "";
             extraHeaders = "Content-Security-Policy: script-src 'self' 'unsafe-eval'\r\n";
             assertThat(visit(page, DOMAIN, BEN_SESSION, "editor")).isGreaterThan(BYTES);
         }
