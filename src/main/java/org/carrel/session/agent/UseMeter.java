@@ -47,6 +47,8 @@ final class UseMeter implements AlertSource {
     private static final Duration ALERT_RETENTION = Duration.ofMinutes(10);
     /// The sessions of a node that is merely full use less than this, because their charges include a margin.
     private static final int PRESSURE_PERCENT = 95;
+    /// A measurement reads every session, so a large node reacts less often to starts and stops while it has room.
+    private static final Duration PAUSE_PER_SESSION = Duration.ofMillis(10);
     private static final int MILLICORES_PER_PERCENT = 10;
 
     private final AgentContext agentContext;
@@ -57,6 +59,7 @@ final class UseMeter implements AlertSource {
 
     private Optional<MemoryControl> control = Optional.empty();
     private long measuredVersion;
+    private long pausedUntilNanos = System.nanoTime();
     private volatile Instant alertUntil = Instant.MIN;
 
     private record Reading(Session session, SessionRuntime runtime, Optional<Phase> sleepPhase, MemoryUse memory) {}
@@ -89,7 +92,7 @@ final class UseMeter implements AlertSource {
                     .filter(it -> it.endedAt().isEmpty() && !it.guarantees().equals(Guarantees.ALL))
                     .flatMap(it -> agentContext.launcherOf(it.id()).capability(MemoryControl.class).stream()));
         if (control.isEmpty()) return;
-        boolean hasChanged = views.current().version() != measuredVersion;
+        boolean hasChanged = views.current().version() != measuredVersion && System.nanoTime() - pausedUntilNanos >= 0;
         if (hasChanged || hasSessions && (isSampleDue || isTight(control.get()))) measure(control.get());
     }
 
@@ -102,9 +105,7 @@ final class UseMeter implements AlertSource {
         NodeLoad load = load();
         Resources charged =
                 load.committed().plus(load.overcommit().map(Overcommit::warm).orElse(Resources.NONE));
-        return load.queued() > 0
-                || load.exceedsCapacity()
-                || machine.cappedUse().residentBytes() > charged.memoryBytes();
+        return load.exceedsCapacity() || machine.cappedUse().residentBytes() > charged.memoryBytes();
     }
 
     private void measure(MemoryControl machine) throws InterruptedException {
@@ -113,6 +114,7 @@ final class UseMeter implements AlertSource {
         List<Session> live = view.sessions().values().stream()
                 .filter(it -> it.state().isLive())
                 .toList();
+        pausedUntilNanos = System.nanoTime() + live.size() * PAUSE_PER_SESSION.toNanos();
         List<Reading> readings = live.stream().flatMap(it -> read(it).stream()).toList();
         Estimates estimates = learn(live, readings);
         Map<SessionId, Duration> idleTimes = sleep.candidates();
