@@ -69,6 +69,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
     /// The retry delay after a warm session could not start because the node was full.
     private static final Duration NODE_FULL_DELAY = Duration.ofSeconds(5);
+    private static final Duration OUTGROWN_DELAY = Duration.ofMinutes(1);
 
     /// An alert is raised when changes to an app's files have postponed its warm sessions this many times in a row.
     private static final int CHANGES_BEFORE_ALERT = 3;
@@ -328,10 +329,21 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
                 finished.add(id);
             } else if (session.get().state() instanceof Ended(var end, var at)) {
                 if (!(end instanceof End.Stopped)) recordFailure(app, end.sentence());
+                else if (!end.equals(NOT_NEEDED) && mayOutgrowItsCharge(app)) scheduleRetry(app, OUTGROWN_DELAY, 0, "");
                 finished.add(id);
             }
         });
         recentStarts.keySet().removeAll(finished);
+    }
+
+    /// Such a session can fit when it starts, and be evicted once it has loaded. Its replacement would be too.
+    private boolean mayOutgrowItsCharge(AppId id) {
+        return agentContext.settings().capacity().overcommits()
+                && appCatalog
+                        .find(id)
+                        .filter(it -> it.app().limits().memoryBytes()
+                                != it.app().demand().memoryBytes())
+                        .isPresent();
     }
 
     /// Returns whether a warm session counts as successfully started. Being ready is not enough, because some apps
