@@ -16,7 +16,8 @@ public record OvercommitJson(
         int reclaimableCpuMillis,
         long reclaimableMemoryBytes,
         int warmCpuMillis,
-        long warmMemoryBytes) {
+        long warmMemoryBytes,
+        long leftoverBytes) {
     /// Only the largest estimates are sent, to keep the gossip small. Other nodes assume the default for the rest.
     private static final int MAX_ESTIMATES = 64;
 
@@ -28,7 +29,8 @@ public record OvercommitJson(
                         it.reclaimable().cpuMillis(),
                         it.reclaimable().memoryBytes(),
                         it.warm().cpuMillis(),
-                        it.warm().memoryBytes()))
+                        it.warm().memoryBytes(),
+                        it.leftoverBytes()))
                 .orElse(null);
     }
 
@@ -40,7 +42,8 @@ public record OvercommitJson(
                 new Estimates(estimates),
                 json.idleSessions,
                 new Resources(json.reclaimableCpuMillis, json.reclaimableMemoryBytes),
-                new Resources(json.warmCpuMillis, json.warmMemoryBytes)));
+                new Resources(json.warmCpuMillis, json.warmMemoryBytes),
+                json.leftoverBytes));
     }
 
     private static Map<String, Long> largest(Estimates estimates) {

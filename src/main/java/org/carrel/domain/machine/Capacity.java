@@ -34,6 +34,11 @@ public record Capacity(Resources total, int sessions, int starts, Optional<Strin
         return new Capacity(total, other, starts, engine, overcommits);
     }
 
+    public Capacity withMemory(long bytes) {
+        return new Capacity(
+                new Resources(total.cpuMillis(), bytes, total.gpus()), sessions, starts, engine, overcommits);
+    }
+
     public Capacity withOvercommit(boolean isOn) {
         return new Capacity(total, sessions, starts, engine, isOn);
     }

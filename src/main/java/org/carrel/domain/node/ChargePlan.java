@@ -29,8 +29,6 @@ public final class ChargePlan {
     private Resources beingReleased = Resources.NONE;
     private long freeSwapBytes;
     private long neededBytes;
-    /// The node counts as full if a session like one of its sleepers could not start.
-    private long nextStartBytes = Estimates.DEFAULT_MEMORY_BYTES;
 
     /// @param freeSwapBytes the swap space that further sleepers may take
     public ChargePlan(List<MeasuredUse> uses, long freeSwapBytes) {
@@ -55,9 +53,6 @@ public final class ChargePlan {
             return new Resources(0, resident);
         }
         neededBytes += resident;
-        nextStartBytes = Math.max(
-                nextStartBytes,
-                Math.min(use.demand().memoryBytes(), use.chargeWhileAwake().memoryBytes()));
         long bytes = takeSwap(use.unusedGuaranteeBytes()) ? resident : use.heldBytes();
         sleeperBytes.put(use.id(), bytes);
         return new Resources(0, bytes);
@@ -100,18 +95,26 @@ public final class ChargePlan {
         return neededBytes;
     }
 
-    /// Returns the sleepers that must end so that sleepers cannot close the node for a week. They may keep half of
-    /// a full node's memory. The largest go first, so that the fewest users lose their variables.
+    /// Returns the sleepers that must end so that waiting users can start. Otherwise sleepers could close the node
+    /// for a week. The largest go first, so that the fewest users lose their variables.
+    /// @param waiting the charges of the waiting requests. A request that would not fit anyway displaces nobody
     /// @param isExpendable see `Sleep.isExpendable`
-    public Set<SessionId> sleepersInTheWay(NodeLoad load, Predicate<SessionId> isExpendable) {
-        if (load.fits(new Resources(0, nextStartBytes))) return Set.of();
-        long excess = sleeperBytes.values().stream().reduce(0L, Long::sum)
-                - load.capacity().total().memoryBytes() / 2;
-        Set<SessionId> chosen = new HashSet<>();
-        for (var sleeper : sleeperBytes.entrySet().stream()
+    public Set<SessionId> sleepersInTheWay(NodeLoad load, List<Resources> waiting, Predicate<SessionId> isExpendable) {
+        List<Map.Entry<SessionId, Long>> largestFirst = sleeperBytes.entrySet().stream()
                 .filter(it -> isExpendable.test(it.getKey()))
                 .sorted(Map.Entry.<SessionId, Long>comparingByValue().reversed())
-                .toList()) {
+                .toList();
+        long expendableBytes =
+                largestFirst.stream().mapToLong(Map.Entry::getValue).sum();
+        NodeLoad cleared = load.withIdleAsleep().minus(0, new Resources(0, expendableBytes));
+        NodeLoad served = cleared;
+        for (Resources charge : waiting) if (served.fits(charge)) served = served.plus(charge);
+        if (served.equals(cleared)) return Set.of();
+        long excess = served.committed().memoryBytes()
+                + expendableBytes
+                - load.capacity().total().memoryBytes();
+        Set<SessionId> chosen = new HashSet<>();
+        for (var sleeper : largestFirst) {
             if (excess <= 0) break;
             chosen.add(sleeper.getKey());
             excess -= sleeper.getValue();

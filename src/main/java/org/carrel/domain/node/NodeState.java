@@ -3,8 +3,10 @@ package org.carrel.domain.node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.carrel.domain.LinkedTrie;
 import org.carrel.domain.app.App;
@@ -16,6 +18,7 @@ import org.carrel.domain.session.IdempotencyKey;
 import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
@@ -309,6 +312,15 @@ public final class NodeState {
     /// toward this load. Warm sessions do not count, because they can be evicted.
     public NodeLoad load() {
         return new SessionTransitions(this, Instant.EPOCH).usersLoad();
+    }
+
+    /// Returns the charges of the sessions that wait for capacity and have no reservation yet, oldest first.
+    public List<Resources> waitingCharges(Instant now) {
+        Set<SessionKey> seen = new HashSet<>();
+        return queue.withoutExpired(now).waiters().stream()
+                .filter(it -> seen.add(it.request().key()))
+                .map(FairQueue.Waiter::wants)
+                .toList();
     }
 
     public long epoch() {

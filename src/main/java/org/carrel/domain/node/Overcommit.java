@@ -6,13 +6,15 @@ import org.carrel.domain.machine.Resources;
 /// @param idleSessions the number of sessions that the node would put to sleep to make room
 /// @param reclaimable the charges that are released when those sessions, and those that are falling asleep, sleep
 /// @param warm the charges of the warm sessions
-public record Overcommit(Estimates estimates, int idleSessions, Resources reclaimable, Resources warm) {
+/// @param leftoverBytes memory under the cap that belongs to no running session, such as files in `/dev/shm`
+public record Overcommit(
+        Estimates estimates, int idleSessions, Resources reclaimable, Resources warm, long leftoverBytes) {
     public Overcommit(Estimates estimates, int idleSessions, Resources reclaimable) {
-        this(estimates, idleSessions, reclaimable, Resources.NONE);
+        this(estimates, idleSessions, reclaimable, Resources.NONE, 0);
     }
 
     Overcommit withWarm(Resources charges) {
-        return new Overcommit(estimates, idleSessions, reclaimable, charges);
+        return new Overcommit(estimates, idleSessions, reclaimable, charges, leftoverBytes);
     }
 
     public static Overcommit of(Estimates estimates) {

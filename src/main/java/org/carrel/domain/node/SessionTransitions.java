@@ -118,8 +118,9 @@ final class SessionTransitions {
 
     /// @param counted selects among the unsteady sessions. Sessions that are ready and in use always count
     private NodeLoad load(Predicate<Entry> counted, Guests beside) {
-        Resources committed =
-                beside.usage().plus(rules.capacity().counted(entries.steady().charge()));
+        Resources committed = beside.usage()
+                .plus(new Resources(0, overcommit.map(Overcommit::leftoverBytes).orElse(0L)))
+                .plus(rules.capacity().counted(entries.steady().charge()));
         int live = beside.number() + entries.steady().count() - entries.steady().asleep();
         int starting = 0;
         int queued = 0;

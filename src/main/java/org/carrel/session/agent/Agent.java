@@ -153,7 +153,16 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         FileChannel lock = lock(settings.stateDirectory());
         try {
             return new Agent(
-                    settings, appCatalog, launchers, kinds, time, sessionExtras, folders, users, failpoint, lock);
+                    settings.withinCapOf(launchers),
+                    appCatalog,
+                    launchers,
+                    kinds,
+                    time,
+                    sessionExtras,
+                    folders,
+                    users,
+                    failpoint,
+                    lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;

@@ -23,6 +23,7 @@ import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.SessionTable;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
+import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEffect;
 import org.carrel.domain.node.NodeEvent;
@@ -60,7 +61,7 @@ final class AgentEventLoop implements AutoCloseable {
     private volatile boolean refresh;
     private final AtomicBoolean rightsChanged = new AtomicBoolean();
     private volatile boolean closed;
-    private NodeState state;
+    private volatile NodeState state;
     private NodeState publishedState;
     private long version;
 
@@ -105,6 +106,11 @@ final class AgentEventLoop implements AutoCloseable {
     /// Submits an event that must not be lost. Blocks until the queue has space, but does not wait for a response.
     void send(NodeEvent event) throws InterruptedException {
         queue.put(new QueuedEvent(event, new CompletableFuture<>()));
+    }
+
+    /// See `NodeState.waitingCharges`.
+    List<Resources> waitingCharges() {
+        return state.waitingCharges(time.instant());
     }
 
     /// Replaces the usage samples, and makes the event loop publish them.

@@ -4,12 +4,17 @@ import static org.carrel.domain.Require.require;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.carrel.config.MachineSize;
 import org.carrel.config.NvidiaGpus;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeRules;
 import org.carrel.domain.session.SessionId;
+import org.carrel.launch.Launcher;
+import org.carrel.launch.MemoryControl;
+import org.carrel.launch.MemoryRules;
 
 /// The configuration of an agent.
 /// @param version the Carrel version that is displayed for the node
@@ -78,6 +83,31 @@ public record AgentSettings(
                 2,
                 isolation,
                 Map.of());
+    }
+
+    /// Lowers the capacity to the cap that the kernel enforces, if any. Sessions beyond the cap would be killed.
+    AgentSettings withinCapOf(List<Launcher> launchers) {
+        if (!capacity.overcommits()) return this;
+        long cap = MemoryRules.capBytes(
+                capacity.total().memoryBytes(), MachineSize.detect().memoryBytes());
+        if (capacity.total().memoryBytes() <= cap
+                || launchers.stream()
+                        .flatMap(it -> it.capability(MemoryControl.class).stream())
+                        .noneMatch(MemoryControl::canCap)) return this;
+        return new AgentSettings(
+                node,
+                version,
+                stateDirectory,
+                runDirectory,
+                capacity.withMemory(cap),
+                reservationTimeout,
+                endedRetention,
+                sampleInterval,
+                diskReserveBytes,
+                logBytes,
+                logCopies,
+                isolation,
+                labels);
     }
 
     NodeRules rules() {

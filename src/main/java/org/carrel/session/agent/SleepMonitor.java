@@ -170,6 +170,9 @@ final class SleepMonitor implements AutoCloseable {
             lastExtendedAt.put(session.id(), now);
             return Optional.of(SleepRules.decideExtended(policy, signals, now));
         }
+        // Users should not wait in line for a warning that nobody can see.
+        if (crowdedOut.contains(session.id()) && signals.connections() == 0)
+            lastExtendedAt.put(session.id(), now.minus(policy.warning()));
         // The timeout may have been extended before Carrel restarted.
         if (session.isAsleep()) lastExtendedAt.putIfAbsent(session.id(), now);
         return Optional.ofNullable(lastExtendedAt.get(session.id()))

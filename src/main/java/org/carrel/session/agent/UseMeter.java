@@ -49,6 +49,8 @@ final class UseMeter implements AlertSource {
     private static final int PRESSURE_PERCENT = 95;
     /// A measurement reads every session, so a large node reacts less often to starts and stops while it has room.
     private static final Duration PAUSE_PER_SESSION = Duration.ofMillis(10);
+    /// A smaller difference can come from sessions that start or change while they are read.
+    private static final long MIN_LEFTOVER_BYTES = 256L << 20;
     private static final int MILLICORES_PER_PERCENT = 10;
 
     private final AgentContext agentContext;
@@ -59,6 +61,7 @@ final class UseMeter implements AlertSource {
 
     private Optional<MemoryControl> control = Optional.empty();
     private long measuredVersion;
+    private long leftoverBytes;
     private long pausedUntilNanos = System.nanoTime();
     private volatile Instant alertUntil = Instant.MIN;
 
@@ -93,7 +96,8 @@ final class UseMeter implements AlertSource {
                     .flatMap(it -> agentContext.launcherOf(it.id()).capability(MemoryControl.class).stream()));
         if (control.isEmpty()) return;
         boolean hasChanged = views.current().version() != measuredVersion && System.nanoTime() - pausedUntilNanos >= 0;
-        if (hasChanged || hasSessions && (isSampleDue || isTight(control.get()))) measure(control.get());
+        if (hasChanged || (hasSessions || leftoverBytes > 0) && (isSampleDue || isTight(control.get())))
+            measure(control.get());
     }
 
     private void findControl(Stream<MemoryControl> candidates) {
@@ -115,7 +119,14 @@ final class UseMeter implements AlertSource {
                 .filter(it -> it.state().isLive())
                 .toList();
         pausedUntilNanos = System.nanoTime() + live.size() * PAUSE_PER_SESSION.toNanos();
+        long cappedBytes = machine.cappedUse().residentBytes();
         List<Reading> readings = live.stream().flatMap(it -> read(it).stream()).toList();
+        // Sessions change while they are read, so the lower of two totals counts.
+        long unexplained = Math.min(cappedBytes, machine.cappedUse().residentBytes())
+                - readings.stream().mapToLong(it -> it.memory().residentBytes()).sum();
+        // A stopping session is not read, but is still charged.
+        if (live.stream().noneMatch(it -> it.state() instanceof Draining))
+            leftoverBytes = unexplained < MIN_LEFTOVER_BYTES ? 0 : unexplained;
         Estimates estimates = learn(live, readings);
         Map<SessionId, Duration> idleTimes = sleep.candidates();
         ChargePlan plan = new ChargePlan(
@@ -129,13 +140,16 @@ final class UseMeter implements AlertSource {
         for (Session session : live)
             if (session.state() instanceof Ready && !estimator.hasMeasured(session.id()))
                 charges.putIfAbsent(session.id(), session.demand());
-        eventLoop.request(
-                new NodeEvent.UseMeasured(charges, new Overcommit(estimates, plan.idleSessions(), plan.reclaimable())));
+        eventLoop.request(new NodeEvent.UseMeasured(
+                charges,
+                new Overcommit(estimates, plan.idleSessions(), plan.reclaimable(), Resources.NONE, leftoverBytes)));
 
         for (SessionId id : plan.sessionsToSleep(load())) sleep.putToSleep(id);
         sleep.crowdOut(plan.sleepersInTheWay(
-                load(), id -> view.session(id).filter(Session::isExpendable).isPresent()));
-        checkPressure(plan.neededBytes());
+                load(),
+                eventLoop.waitingCharges(),
+                id -> view.session(id).filter(Session::isExpendable).isPresent()));
+        checkPressure(plan.neededBytes() + leftoverBytes);
     }
 
     /// A stopping session keeps its last charge, because its shrinking memory says nothing about the app.

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///     node with an engine counts only sessions, so its committed, warm and capacity amounts are 0
 /// @param revision the revision of the settings and apps that the node uses; absent if it uses its own files
 /// @param sleepingSessions how many of the `sessions` sleep. They do not count toward `maxSessions`
-/// @param reclaimableMemoryBytes the part of `committedMemoryBytes` that the node can free by putting idle sessions to
-///     sleep; absent unless the node reserves memory by measured use
+/// @param reclaimableMemoryBytes the part of `committedMemoryBytes` that the node can free by putting idle
+///     sessions to sleep; absent unless the node reserves memory by measured use
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeInfo(
         String name,

@@ -104,7 +104,7 @@ class NodeGossipTest {
 
     private static NodeFacts charging(int mib) {
         Overcommit overcommit = new Overcommit(
-                new Estimates(Map.of(new AppId("notebook"), 1L << 27)), 2, new Resources(3, 4), new Resources(5, 6));
+                new Estimates(Map.of(new AppId("notebook"), 1L << 27)), 2, new Resources(3, 4), new Resources(5, 6), 7);
         return new NodeFacts(
                 N2,
                 FACTS.version(),

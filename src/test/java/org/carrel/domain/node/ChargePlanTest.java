@@ -68,14 +68,13 @@ class ChargePlanTest {
     }
 
     @Test
-    void expendable_sleepers_give_way_only_if_they_hold_over_half_of_a_full_node() {
-        List<MeasuredUse> sleepers = List.of(guaranteedSleeper(1), guaranteedSleeper(2));
-        ChargePlan shortOfSwap = new ChargePlan(sleepers, 1500 * MIB);
-        assertThat(shortOfSwap.sleepersInTheWay(load(1010, 0), _ -> true)).containsExactly(id(1));
-        assertThat(shortOfSwap.sleepersInTheWay(load(1010, 0), _ -> false)).isEmpty();
-        assertThat(shortOfSwap.sleepersInTheWay(load(0, 0), _ -> true)).isEmpty();
-        assertThat(new ChargePlan(sleepers, 9000 * MIB).sleepersInTheWay(load(1000, 9), _ -> true))
-                .isEmpty();
+    void expendable_sleepers_give_way_only_to_a_waiting_request_that_then_fits() {
+        ChargePlan plan = new ChargePlan(List.of(guaranteedSleeper(1), guaranteedSleeper(2)), 1500 * MIB);
+        List<Resources> waiting = List.of(new Resources(0, 500 * MIB));
+        assertThat(plan.sleepersInTheWay(load(1010, 0), waiting, _ -> true)).containsExactly(id(1));
+        assertThat(plan.sleepersInTheWay(load(1010, 0), waiting, _ -> false)).isEmpty();
+        assertThat(plan.sleepersInTheWay(load(1010, 0), List.of(), _ -> true)).isEmpty();
+        assertThat(plan.sleepersInTheWay(load(1900, 1), waiting, _ -> true)).isEmpty();
     }
 
     private static MeasuredUse guaranteedSleeper(int number) {

@@ -19,6 +19,7 @@ final class FakeSwap implements MemoryControl {
     final AtomicInteger pageOuts = new AtomicInteger();
     volatile SwapSpace space = new SwapSpace(1000L << 20, 1000L << 20);
     volatile boolean canCap;
+    volatile MemoryUse cappedUse = MemoryUse.NONE;
     volatile boolean fails;
     volatile boolean isSlow;
 
@@ -40,7 +41,7 @@ final class FakeSwap implements MemoryControl {
 
     @Override
     public MemoryUse cappedUse() {
-        return MemoryUse.NONE;
+        return cappedUse;
     }
 
     @Override

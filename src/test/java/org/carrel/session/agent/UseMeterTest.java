@@ -6,13 +6,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.cluster.view.NodeFacts;
+import org.carrel.config.MachineSize;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.Guarantees;
+import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.StartResult;
+import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,8 +102,27 @@ class UseMeterTest {
         assertThat(agent.alerts().activeAlerts()).isEmpty();
     }
 
+    @Test
+    void memory_that_ended_sessions_left_behind_is_charged() throws Exception {
+        swap.cappedUse = new MemoryUse(400 * MIB, 0);
+        restart();
+        assertThat(fixture.start(agent, "ada", "desk")).isInstanceOf(StartResult.Full.class);
+        swap.cappedUse = MemoryUse.NONE;
+        AgentFixture.await(agent, _ -> facts().committed().memoryBytes() == 0);
+    }
+
+    @Test
+    void the_capacity_ends_at_what_the_cap_allows() throws Exception {
+        fixture.capacity = new Capacity(new Resources(1000, 1L << 50), 3, 2).withOvercommit(true);
+        restart();
+        assertThat(facts().capacity().total().memoryBytes())
+                .isLessThan(MachineSize.detect().memoryBytes());
+    }
+
     private SessionId start(String user) throws Exception {
-        return fixture.startAndAwaitReady(agent, user, "desk").id();
+        SessionId id = fixture.startAndAwaitReady(agent, user, "desk").id();
+        Await.until("the start is recorded", () -> agent.observation(id).ready().isPresent());
+        return id;
     }
 
     private void restart() throws Exception {
