@@ -83,7 +83,7 @@ record EarlyEditors(
     private void startInTurn(Course course, SessionKey key) throws InterruptedException {
         while (imminentMeeting(course).isPresent() && isBusy()) Thread.sleep(PAUSE);
         Optional<Meeting> meeting = imminentMeeting(course);
-        if (meeting.isEmpty() || mayHaveHadSession(key, meeting.get())) return;
+        if (meeting.isEmpty() || hasHadSession(key, meeting.get())) return;
         // The student may have lost access during the wait.
         if (students(course, key.app()).stream().noneMatch(it -> it.user().equals(key.owner()))) return;
         Selection early = Selection.NONE.withUnopenedUntil(meeting.map(Meeting::until));
@@ -111,7 +111,7 @@ record EarlyEditors(
     }
 
     /// Returns whether the student has a session of the app, or had one since the editors began to start.
-    private boolean mayHaveHadSession(SessionKey key, Meeting meeting) throws InterruptedException {
+    private boolean hasHadSession(SessionKey key, Meeting meeting) throws InterruptedException {
         HistoryQuery ended = new HistoryQuery(
                 Optional.of(key.owner()),
                 Optional.of(key.app()),
@@ -121,7 +121,7 @@ record EarlyEditors(
                 1);
         if (history.views().current().table().ofOwner(key.owner()).values().stream()
                 .anyMatch(it -> it.app().equals(key.app()) && it.state().isLive() || ended.matches(it))) return true;
-        History.Found found = history.find(ended);
-        return !found.sessions().isEmpty() || !found.unreachable().isEmpty();
+        // Placement refuses the start if an unreachable node has the student's home or may run the session.
+        return !history.find(ended).sessions().isEmpty();
     }
 }
