@@ -64,6 +64,7 @@ class SleepScenarioTest {
             node.upgrade();
             JsonNode since = awaitSleep(node, id, DATA_BYTES).get("asleepSince");
 
+            node.program = List.of();
             node.kill9();
             node.startAgain();
             node.upgrade();
