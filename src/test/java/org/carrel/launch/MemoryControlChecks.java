@@ -56,6 +56,18 @@ public final class MemoryControlChecks {
         assertIntact(guaranteed);
     }
 
+    /// Otherwise no kill would free such files, and the kernel would go on to a session with a guarantee.
+    public void sharedMemoryEndsWithItsSession() throws Exception {
+        Workload other = launch("sleep 600", 80 * MIB);
+        Workload writer =
+                launch("dd if=/dev/zero of=/dev/shm/$CARREL_SESSION bs=1M count=40 && echo written; sleep 600", 0);
+        test.awaitLog(writer.spec(), "written");
+        Await.until("the file is counted", () -> memory.cappedUse().residentBytes() > 30 * MIB);
+        test.launcher.signal(writer.handle(), Launcher.Signal.KILL);
+        Await.until("the file is freed", () -> memory.cappedUse().residentBytes() < 20 * MIB);
+        assertThat(accounting.memoryCounters(other.handle()).kills()).isZero();
+    }
+
     public void sleepKeepsTheDataAndTheLimit() throws Exception {
         try (var _ = TemporarySwap.of(512 * MIB)) {
             assertThat(memory.swap().exists()).isTrue();

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.MemoryRules;
 import org.carrel.launch.PortRelay;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// Starts a session's process through a chain of programs. Each program execs the next, so the pid stays the same.
 /// Brackets mark optional steps:
 ///
-/// `[systemd-run] -> sh -> setsid -> [PAM] -> [unshare] -> [passwd mounts] -> [nice] -> [setpriv] -> env -> [login
+/// `[systemd-run] -> sh -> setsid -> [PAM] -> [unshare] -> [mounts] -> [nice] -> [setpriv] -> env -> [login
 /// shell -> env] -> sh`
 ///
 /// Carrel reads the chain's standard error until the last shell (`Shim`) writes a ready line. That line proves success
@@ -159,6 +160,7 @@ record Spawn(
         if (job.ownNetwork())
             command.addAll(List.of("unshare", "-n", "/bin/sh", "-c", PortRelay.LOOPBACK_UP, "carrel-network"));
         command.addAll(passwdMountPrefix);
+        if (getsOwnSharedMemory()) command.addAll(List.of("/bin/sh", "-c", Shim.SHARED_MEMORY_SCRIPT, "carrel-shm"));
         if (separateUids) {
             command.addAll(List.of("nice", "-n", NICENESS));
             command.addAll(dropTo(account.uid(), account.gid(), groups()));
@@ -174,6 +176,19 @@ record Spawn(
         command.add(isPersonalAccount() ? sessionDirectory.sockets().toString() : "");
         command.addAll(job.argv());
         return command;
+    }
+
+    /// The mount needs the session's mount namespace, and must not hide the session's own directories.
+    private boolean getsOwnSharedMemory() {
+        return job.limits().isCapped()
+                && job.limits().guaranteedBytes() < Math.max(1, job.limits().memoryBytes())
+                && !passwdMountPrefix.isEmpty()
+                && Stream.of(
+                                sessionDirectory.directory(),
+                                sessionDirectory.sockets(),
+                                account.home(),
+                                Path.of(job.directory()))
+                        .noneMatch(it -> it.startsWith("/dev/shm"));
     }
 
     private String groups() {

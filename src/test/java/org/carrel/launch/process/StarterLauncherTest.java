@@ -69,6 +69,12 @@ class StarterLauncherTest extends ProcessContract {
 
     @Test
     @Needs(Needs.Thing.CGROUPS)
+    void files_in_shared_memory_end_with_a_session_that_has_no_guarantee() throws Exception {
+        withCgroups().sharedMemoryEndsWithItsSession();
+    }
+
+    @Test
+    @Needs(Needs.Thing.CGROUPS)
     void changes_only_the_cgroup_of_the_named_session() throws Exception {
         withCgroups();
         SessionLeader ada = SessionLeader.of(launch(shell("sleep 60")));
