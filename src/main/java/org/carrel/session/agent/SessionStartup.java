@@ -617,15 +617,18 @@ final class SessionStartup {
         ResourceLimits limits = session.owner().is(Role.ITSELF)
                 ? new ResourceLimits(app.demand().cpuMillis(), 0, 0)
                 : app.limits();
-        if (agentContext.isCapped(app))
+        Map<String, String> environment = new HashMap<>(extras.environment());
+        if (agentContext.isCapped(app)) {
+            driver.environmentForSleep().forEach(environment::putIfAbsent);
             limits = limits.underCap(
                     agentContext.settings().capacity().total().memoryBytes(),
                     app.guarantees().memory() ? app.demand().memoryBytes() : 0);
+        }
         return new LaunchSpec(
                 session.id(),
                 account(app, driver.runsAs(app, session.owner()), session.id()),
                 plan.argv(),
-                extras.environment(),
+                environment,
                 plan.directory(),
                 endpoint,
                 extras.accessToken() ? withAccessToken(plan.files()) : plan.files(),

@@ -171,6 +171,11 @@ public interface KindDriver {
         return new Backend.Started();
     }
 
+    /// Returns the default variables with which the app keeps its state through a long sleep.
+    default Map<String, String> environmentForSleep() {
+        return Map.of();
+    }
+
     /// Runs a test that can find problems that `startProblem` does not. The test may take several seconds.
     default Optional<String> trial(App app) {
         return Optional.empty();

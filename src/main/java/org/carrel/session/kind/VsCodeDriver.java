@@ -72,11 +72,14 @@ public final class VsCodeDriver implements KindDriver {
         Map<String, String> environment = new TreeMap<>(app.environment());
         // The port proxy would serve the pages of any local user's server on this session's origin.
         environment.putIfAbsent("CS_DISABLE_PROXY", "true");
-        // By default, code-server ends a disconnected page's extensions and notebook kernels after three hours.
-        environment.putIfAbsent(
-                "CODE_SERVER_RECONNECTION_GRACE_TIME", Long.toString(SleepRules.EXTENDED_TIMEOUT.toSeconds()));
         return new Plan(
                 argv, environment, AppLocation.directory(app), FILES, List.of(), new Probe.Get("/healthz", 200, 200));
+    }
+
+    /// By default, code-server ends a disconnected page's extensions and notebook kernels after three hours.
+    @Override
+    public Map<String, String> environmentForSleep() {
+        return Map.of("CODE_SERVER_RECONNECTION_GRACE_TIME", Long.toString(SleepRules.EXTENDED_TIMEOUT.toSeconds()));
     }
 
     private List<String> command(App app) {
