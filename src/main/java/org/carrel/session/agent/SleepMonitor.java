@@ -17,6 +17,7 @@ import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.idle.SleepRules;
 import org.carrel.domain.kind.KindTrait;
+import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.machine.SwapSpace;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.node.SwapShortage;
@@ -141,6 +142,11 @@ final class SleepMonitor implements AutoCloseable {
                 "session fell asleep session={} idle_s={}",
                 id,
                 candidate.idleTime().toSeconds());
+    }
+
+    /// See [Sleeper#pageOutIfGrown].
+    boolean pageOutIfGrown(SessionRuntime runtime, MemoryUse use) {
+        return runtime.sleeper().map(it -> it.pageOutIfGrown(pager, use)).orElse(false);
     }
 
     /// Sets the sleepers that lose their extended timeout, because they keep new sessions from starting.

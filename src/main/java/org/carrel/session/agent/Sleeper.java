@@ -88,6 +88,17 @@ final class Sleeper {
         pager.execute(this::pageOut);
     }
 
+    /// Pages out, without the usual pause, the memory that has come back since the last page-out.
+    /// @return whether a page-out is in progress
+    boolean pageOutIfGrown(Executor pager, MemoryUse use) {
+        if (isPagingOut) return true;
+        long leftBytes = lastPageOut.map(it -> it.left().residentBytes()).orElse(0L);
+        if (use.residentBytes() - leftBytes < MIN_CHANGE_BYTES) return false;
+        isPagingOut = true;
+        pager.execute(this::pageOut);
+        return true;
+    }
+
     private boolean isDueAgain(PageOut last, Duration pause) {
         MemoryUse use = runtime.pagedMemory();
         // A page-out that ran out of time leaves much behind, although nothing has come back.
@@ -100,6 +111,7 @@ final class Sleeper {
         Handle handle = runtime.record().handle().orElseThrow();
         MemoryControl control =
                 agentContext.capability(handle, MemoryControl.class).orElseThrow();
+        Instant startedAt = agentContext.now();
         try {
             if (isWanted()) control.pageOut(handle, () -> isWanted() && SleepRules.hasRoom(control.swap()));
             measure();
@@ -113,7 +125,7 @@ final class Sleeper {
             Thread.currentThread().interrupt();
         } finally {
             int number = lastPageOut.map(PageOut::number).orElse(0) + 1;
-            lastPageOut = Optional.of(new PageOut(number, agentContext.now(), runtime.pagedMemory()));
+            lastPageOut = Optional.of(new PageOut(number, startedAt, runtime.pagedMemory()));
             isPagingOut = false;
         }
     }

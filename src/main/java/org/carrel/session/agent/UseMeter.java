@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
@@ -145,11 +147,23 @@ final class UseMeter implements AlertSource {
                 new Overcommit(estimates, plan.idleSessions(), plan.reclaimable(), Resources.NONE, leftoverBytes)));
 
         for (SessionId id : plan.sessionsToSleep(load())) sleep.putToSleep(id);
-        sleep.crowdOut(plan.sleepersInTheWay(
+        // A sleeper that is stopping may already be freeing the memory that users are waiting for.
+        if (live.stream().noneMatch(it -> it.sleep().isPresent() && it.state() instanceof Draining))
+            crowdOut(plan, view, readings, machine);
+        checkPressure(plan.neededBytes() + leftoverBytes);
+    }
+
+    private void crowdOut(ChargePlan plan, View view, List<Reading> readings, MemoryControl machine) {
+        Set<SessionId> inTheWay = new HashSet<>(plan.sleepersInTheWay(
                 load(),
                 eventLoop.waitingCharges(),
                 id -> view.session(id).filter(Session::isExpendable).isPresent()));
-        checkPressure(plan.neededBytes() + leftoverBytes);
+        for (Reading it : readings)
+            if (inTheWay.contains(it.session().id())
+                    && SleepRules.hasRoom(machine.swap())
+                    && sleep.pageOutIfGrown(it.runtime(), it.memory()))
+                inTheWay.remove(it.session().id());
+        sleep.crowdOut(inTheWay);
     }
 
     /// A stopping session keeps its last charge, because its shrinking memory says nothing about the app.

@@ -20,6 +20,8 @@ final class FakeSwap implements MemoryControl {
     volatile SwapSpace space = new SwapSpace(1000L << 20, 1000L << 20);
     volatile boolean canCap;
     volatile MemoryUse cappedUse = MemoryUse.NONE;
+    /// What a page-out leaves in RAM.
+    volatile long lockedBytes;
     volatile boolean fails;
     volatile boolean isSlow;
 
@@ -36,7 +38,9 @@ final class FakeSwap implements MemoryControl {
     @Override
     public Optional<MemoryUse> memoryUse(Handle handle) {
         return Optional.of(
-                pagedOut.contains(handle) ? new MemoryUse(0, SESSION_BYTES) : new MemoryUse(SESSION_BYTES, 0));
+                pagedOut.contains(handle)
+                        ? new MemoryUse(lockedBytes, SESSION_BYTES - lockedBytes)
+                        : new MemoryUse(SESSION_BYTES, 0));
     }
 
     @Override

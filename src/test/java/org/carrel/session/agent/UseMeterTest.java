@@ -4,15 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.config.MachineSize;
 import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Launching;
+import org.carrel.domain.app.Selection;
+import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.MemoryUse;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.node.FencingToken;
+import org.carrel.domain.node.NodeEvent;
+import org.carrel.domain.placement.PlacementCall;
+import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.StartResult;
 import org.carrel.support.Await;
@@ -117,6 +128,61 @@ class UseMeterTest {
         restart();
         assertThat(facts().capacity().total().memoryBytes())
                 .isLessThan(MachineSize.detect().memoryBytes());
+    }
+
+    @Test
+    void a_waiting_user_displaces_no_further_sleeper_while_one_is_stopping() throws Exception {
+        swap.lockedBytes = 20 * MIB;
+        threeExpendableSleepers();
+        // The first two signals have no effect, so the stop lasts for many measurements.
+        fixture.machine.respawns = Optional.of(new AtomicInteger(2));
+        waitInLineFor400MiB();
+        assertThat(readySessions()).isEqualTo(2);
+    }
+
+    @Test
+    void a_sleeper_whose_memory_came_back_is_paged_out_instead_of_stopped() throws Exception {
+        threeExpendableSleepers();
+        swap.pagedOut.clear();
+        AgentFixture.await(agent, _ -> facts().committed().memoryBytes() == 3 * FakeSwap.SESSION_BYTES);
+        waitInLineFor400MiB();
+        assertThat(readySessions()).isEqualTo(3);
+    }
+
+    private void threeExpendableSleepers() throws Exception {
+        fixture.kind.traits = Set.of(KindTrait.KEEPS_FILES);
+        for (String user : List.of("ada", "ben", "cy")) start(user);
+        fixture.clockOffset.set(Duration.ofHours(3));
+        AgentFixture.await(
+                agent,
+                view -> view.sessions().values().stream().allMatch(Session::isExpendable)
+                        && facts().committed().memoryBytes() == 3 * swap.lockedBytes
+                        && facts().overcommit().orElseThrow().reclaimable().equals(Resources.NONE));
+    }
+
+    private void waitInLineFor400MiB() throws Exception {
+        Resources demand = new Resources(50, 400 * MIB);
+        fixture.app("large", "answers")
+                .apps
+                .compute(
+                        new AppId("large"),
+                        (_, it) -> new AppCatalog.Entry(it.app().withDemand(demand), Optional.empty()));
+        var query = new NodeEvent.Query(
+                AgentFixture.key("dan", "large"),
+                demand,
+                "click",
+                "gateway",
+                new FencingToken(1, new NodeName("n1"), 1),
+                Optional.of(Duration.ZERO),
+                Duration.ofSeconds(10));
+        agent.answer(new PlacementCall.Query(query, Selection.NONE));
+        AgentFixture.await(agent, _ -> facts().committed().memoryBytes() <= 50 * MIB);
+    }
+
+    private long readySessions() {
+        return agent.current().sessions().values().stream()
+                .filter(it -> it.state().word().equals("ready"))
+                .count();
     }
 
     private SessionId start(String user) throws Exception {
