@@ -1,5 +1,6 @@
 package org.carrel.feature.courses;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,15 +25,22 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Meeting;
+import org.carrel.feature.usage.api.UsageLine;
+import org.carrel.feature.usage.api.UsageQuery;
+import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.session.PageErrors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The attendance at a course meeting, derived from the running sessions and the nodes' session history.
 /// @param sessions the participants' sessions, sorted by owner and then by start time
 /// @param unreachable the nodes that did not respond to the history query
 public record CourseAttendance(
         Meeting meeting, List<Session> sessions, List<Owner> waiting, List<Owner> absent, Set<NodeName> unreachable) {
+    private static final Logger log = LoggerFactory.getLogger(CourseAttendance.class);
 
-    public static CourseAttendance of(Course course, Meeting meeting, Courses courses, History history)
+    public static CourseAttendance of(
+            Course course, Meeting meeting, Courses courses, History history, UsageReports usage)
             throws InterruptedException {
         List<App> apps = courses.apps(course);
         Set<Owner> members = courses.people().get().stream()
@@ -42,7 +50,9 @@ public record CourseAttendance(
                 .collect(Collectors.toSet());
         Map<SessionId, Session> known = new HashMap<>(history.views().current().sessions());
         Set<NodeName> unreachable = new HashSet<>();
+        Map<AppId, Set<String>> sleepers = new HashMap<>();
         for (AppId app : course.apps()) {
+            sleepers.put(app, usersWhoOnlySlept(meeting, app, usage));
             History.Found ended = history.search(endedSince(meeting, app), _ -> true, Integer.MAX_VALUE);
             ended.sessions().forEach(it -> known.put(it.id(), it));
             unreachable.addAll(ended.unreachable());
@@ -51,6 +61,7 @@ public record CourseAttendance(
                 .filter(it -> !it.isUnopened()
                         && course.includesSession(it.key(), members)
                         && meeting.overlaps(new Meeting(it.since(), endOf(it))))
+                .filter(it -> !sleptThrough(meeting, it, sleepers.getOrDefault(it.app(), Set.of())))
                 .sorted(Comparator.comparing(Session::owner).thenComparing(Session::since))
                 .toList();
         List<Owner> waiting = courses.queued().get().stream()
@@ -81,6 +92,29 @@ public record CourseAttendance(
 
     private boolean isDuringMeeting(PageError error) {
         return error.first().isBefore(meeting.until()) && !error.last().isBefore(meeting.from());
+    }
+
+    /// An editor from last week's meeting may still be asleep, although its student has not come.
+    private static boolean sleptThrough(Meeting meeting, Session session, Set<String> sleepers) {
+        return session.sleep().filter(it -> it.since().isBefore(meeting.from())).isPresent()
+                || session.since().isBefore(meeting.from())
+                        && sleepers.contains(session.owner().value());
+    }
+
+    /// Only the ledger remembers a sleep that has ended. It reports such users with a time of zero.
+    private static Set<String> usersWhoOnlySlept(Meeting meeting, AppId app, UsageReports usage)
+            throws InterruptedException {
+        List<Instant> period = List.of(meeting.from(), meeting.until());
+        UsageQuery query = new UsageQuery(UsageQuery.GroupBy.USER, period, false, Optional.empty(), Optional.of(app));
+        try {
+            return usage.report(query).lines().stream()
+                    .filter(line -> line.sums().time().isZero())
+                    .map(UsageLine::name)
+                    .collect(Collectors.toSet());
+        } catch (IOException failure) {
+            log.warn("could not read which sessions slept during a meeting cause=\"{}\"", failure.getMessage());
+            return Set.of();
+        }
     }
 
     private static HistoryQuery endedSince(Meeting meeting, AppId app) {

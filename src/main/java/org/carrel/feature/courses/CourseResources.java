@@ -149,7 +149,8 @@ public record CourseResources(
             throw call.refuse(404, "only the managers of the course's apps can see the attendance");
         List<Meeting> meetings = course.schedule().meetings().toList();
         Meeting meeting = meetings.get(call.number("week", 1, 1, meetings.size()) - 1);
-        return ApiCall.json(200, mapper.info(CourseAttendance.of(course, meeting, courses, history), call));
+        return ApiCall.json(
+                200, mapper.info(CourseAttendance.of(course, meeting, courses, history, mapper.usage()), call));
     }
 
     private Stream<Course> managedCourses(ApiCall call) {

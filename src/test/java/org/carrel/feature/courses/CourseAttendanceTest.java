@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.carrel.cluster.History;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
@@ -20,9 +21,15 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.session.Sleep;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.model.Course;
+import org.carrel.feature.usage.api.ResourceConsumption;
+import org.carrel.feature.usage.api.UsageCategory;
+import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.feature.usage.model.UsageAggregator;
+import org.carrel.feature.usage.model.UsagePeriod;
 import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
@@ -36,6 +43,22 @@ class CourseAttendanceTest {
     private final CourseFixture fixture = new CourseFixture(agent);
     /// The ended sessions, most recently ended first.
     private final List<Session> past = new ArrayList<>();
+
+    private final List<UsagePeriod> ledger = new ArrayList<>();
+
+    private void addPeriod(String user, int fromSecond, int untilSecond, UsageCategory use) {
+        ledger.add(new UsagePeriod(
+                new UsagePeriod.Subject(user, false),
+                FakeAgent.NOW.plusSeconds(fromSecond),
+                FakeAgent.NOW.plusSeconds(untilSecond),
+                use,
+                new UserId(user),
+                Set.of(),
+                new AppId("faithful"),
+                "n1",
+                "process",
+                ResourceConsumption.NOTHING));
+    }
 
     private void addEndedSession(String user, int fromSecond, int untilSecond, End end) {
         SessionId id = SessionId.of(ByteBuffer.allocate(10).putInt(past.size()).array());
@@ -60,7 +83,12 @@ class CourseAttendanceTest {
                 COURSE,
                 COURSE.schedule().currentOrNext(FakeAgent.NOW).orElseThrow(),
                 fixture.courses,
-                new History(agent, _ -> node));
+                new History(agent, _ -> node),
+                query -> {
+                    UsageAggregator aggregator = new UsageAggregator(query);
+                    ledger.forEach(aggregator::add);
+                    return new UsageReports.Report(aggregator.lines(), Set.of());
+                });
     }
 
     @Test
@@ -81,6 +109,18 @@ class CourseAttendanceTest {
         Instant before = start.minusSeconds(1);
         assertThat(attendance().failedSessions(_ -> Optional.of(new PageError(before, before, "boom", 1))))
                 .hasSize(1);
+    }
+
+    @Test
+    void a_session_that_slept_through_the_meeting_is_no_attendance() throws InterruptedException {
+        fixture.addStudents(4);
+        for (int i = 0; i < 4; i++) addEndedSession("s" + i, -9000, 9000, new End.Stopped("ada"));
+        addPeriod("s0", -8000, 8000, UsageCategory.ASLEEP);
+        addPeriod("s0", 8000, 9000, UsageCategory.USED);
+        addPeriod("s1", -8000, 60, UsageCategory.ASLEEP);
+        addPeriod("s1", 60, 9000, UsageCategory.USED);
+        past.addFirst(past.removeFirst().withSleep(Optional.of(Sleep.startingAt(FakeAgent.NOW.minusSeconds(1)))));
+        assertThat(attendance().absent()).extracting(Owner::value).containsExactly("s0", "s3");
     }
 
     @Test
