@@ -273,7 +273,7 @@ final class SessionMonitor implements AutoCloseable {
         if (target.onEngine().filter(it -> !it.isConnected()).isPresent())
             throw new IOException("the session is not connected");
         Usage usage = launcher.get().usage(target.workload().handle());
-        target.runtime().checkOutdatedAfterWaking(() -> isOutdated(target.session()));
+        target.runtime().checkOutdatedIfDue(() -> isOutdated(target.session()));
         Optional<Sleeper> sleeper = target.runtime().sleeper();
         long pageInNanos = sleeper.isPresent() ? sleeper.get().measure() : 0;
         Optional<Activity> activity = agentContext.activity(target.workload().handle());

@@ -154,6 +154,7 @@ record SessionReserver(
         if (runtime == null || !runtime.record().chosen().isEarlyStart()) return true;
         Instant now = agentContext.now();
         runtime.recordInput(now);
+        runtime.recordOpened();
         Optional<Session> opened = eventLoop
                 .request(new NodeEvent.Opened(id))
                 .flatMap(answer -> answer instanceof NodeAnswer.Current(var session) ? session : Optional.empty())

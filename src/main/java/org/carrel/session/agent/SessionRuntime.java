@@ -41,7 +41,7 @@ final class SessionRuntime {
     private volatile Optional<Instant> lastPage = Optional.empty();
     private volatile Optional<Sleeper> sleeper = Optional.empty();
     private volatile MemoryUse pagedMemory = MemoryUse.NONE;
-    private volatile boolean hasJustWoken;
+    private volatile boolean isOutdatedCheckDue;
     private volatile boolean isOutdated;
     private volatile boolean visited = true;
     private volatile boolean queued;
@@ -168,14 +168,19 @@ final class SessionRuntime {
     }
 
     void recordSleeper(Optional<Sleeper> next) {
-        hasJustWoken = sleeper.isPresent() && next.isEmpty();
+        isOutdatedCheckDue = sleeper.isPresent() && next.isEmpty();
         sleeper = next;
     }
 
-    /// Runs the check if the session has woken since the last call.
-    void checkOutdatedAfterWaking(BooleanSupplier check) {
-        if (!hasJustWoken) return;
-        hasJustWoken = false;
+    /// Records that the user has opened a session that a course started early.
+    void recordOpened() {
+        isOutdatedCheckDue = true;
+    }
+
+    /// Runs the check if the session has woken or was opened since the last call.
+    void checkOutdatedIfDue(BooleanSupplier check) {
+        if (!isOutdatedCheckDue) return;
+        isOutdatedCheckDue = false;
         isOutdated = check.getAsBoolean();
     }
 

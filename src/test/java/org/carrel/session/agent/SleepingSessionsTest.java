@@ -10,15 +10,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.carrel.cluster.view.View;
+import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.machine.SwapSpace;
+import org.carrel.domain.node.FencingToken;
+import org.carrel.domain.node.NodeAnswer;
+import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.session.access.AccessRequest;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,6 +194,23 @@ class SleepingSessionsTest {
         use(old);
         AgentFixture.await(agent, view -> view.sample(old).orElseThrow().isOutdated());
         assertThat(agent.current().sample(current).orElseThrow().isOutdated()).isFalse();
+    }
+
+    @Test
+    void an_editor_that_started_early_with_old_settings_is_outdated_when_it_is_opened() throws Exception {
+        Selection early = Selection.NONE.withUnopenedUntil(
+                Optional.of(bench.time.instant().plusSeconds(3600)));
+        FencingToken token = new FencingToken(1, new NodeName("n1"), 1);
+        var reserve = new PlacementCall.Reserve(
+                AgentFixture.key("ada", "desk"), "early", token, agent.epoch(), Duration.ZERO, early);
+        SessionId id = ((NodeAnswer.Granted) agent.answer(reserve).orElseThrow())
+                .session()
+                .id();
+        AgentFixture.await(agent, view -> view.sample(id).isPresent());
+        bench.environment = Map.of("COURSE_DATA", "harvest");
+        bench.app("desk", "answers");
+        agent.admit(new AccessRequest(id, AgentFixture.principal("ada"), AccessRequest.Traffic.HTTP));
+        AgentFixture.await(agent, view -> view.sample(id).orElseThrow().isOutdated());
     }
 
     @Test
