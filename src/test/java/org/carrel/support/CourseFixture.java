@@ -44,6 +44,7 @@ public final class CourseFixture {
                 _ -> true,
                 _ -> true,
                 () -> people,
+                (_, _) -> false,
                 () -> new KnownNodes(nodes),
                 key -> new HomeLocation.Local(Optional.ofNullable(homes.get(key.owner()))),
                 List::of,

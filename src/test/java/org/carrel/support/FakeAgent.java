@@ -27,6 +27,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.MachineApp;
+import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindId;
@@ -493,6 +494,24 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
                 id,
                 it -> new Session(it.id(), it.key(), it.kind(), it.demand(), node, it.since(), it.state())
                         .withSharing(it.sharing()));
+    }
+
+    /// Marks the session as one that a course has started for its owner.
+    public synchronized void markUnopened(SessionId id) {
+        Selection early = Selection.NONE.withUnopenedUntil(Optional.of(now.plusSeconds(3600)));
+        change(
+                id,
+                it -> new Session(
+                        id,
+                        it.key(),
+                        it.kind(),
+                        it.demand(),
+                        it.node(),
+                        it.since(),
+                        it.state(),
+                        it.sharing(),
+                        early,
+                        it.gpus()));
     }
 
     /// Removes another node from the view, as if that node had left the cluster.

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cluster.view.View;
@@ -59,11 +60,15 @@ public record CourseMapper(Courses courses, Views views, UsageReports usage, Ses
     }
 
     private ForecastInfo info(Course course, Forecast forecast) {
+        Set<Owner> attendees = course.editors()
+                ? courses.attendees(course).map(Principal::user).collect(Collectors.toSet())
+                : Set.of();
         long ready = views.current()
                 .reachableSessions()
                 .filter(it -> it.isUnclaimed()
                         && course.apps().contains(it.app())
                         && it.state() instanceof SessionState.Ready)
+                .filter(it -> !it.isUnopened() || attendees.contains(it.owner()))
                 .count();
         return new ForecastInfo(
                 forecast.meeting().from(),

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -19,6 +20,7 @@ import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.KnownNodes;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Schedule;
@@ -28,6 +30,7 @@ import org.carrel.feature.courses.model.Schedule;
 /// @param supportsWarm tests whether an app supports warm sessions
 /// @param startsEarly tests whether an app can be started for a student who has not asked for it
 /// @param people all users who can sign in, sorted by name
+/// @param isStudent tests whether a user has joined a course as a student
 /// @param queued the sessions that are queued for capacity at this gateway
 /// @param isReplicated whether this node's courses are replicated to other nodes
 public record Courses(
@@ -36,6 +39,7 @@ public record Courses(
         Predicate<App> supportsWarm,
         Predicate<App> startsEarly,
         Supplier<List<Principal>> people,
+        BiPredicate<Course, Owner> isStudent,
         Supplier<KnownNodes> nodes,
         Function<SessionKey, HomeLocation> homes,
         Supplier<List<SessionKey>> queued,
@@ -48,6 +52,11 @@ public record Courses(
         return Stream.concat(
                         store.all().stream(), catalog.entries().stream().flatMap(it -> ofCalendar(it.app()).stream()))
                 .toList();
+    }
+
+    /// Returns the students who have joined the course, and the members of its groups.
+    Stream<Principal> attendees(Course course) {
+        return people.get().stream().filter(it -> course.includes(it) || isStudent.test(course, it.user()));
     }
 
     public static boolean isFromSettings(Course course) {

@@ -81,6 +81,7 @@ public final class CoursesFeature implements Feature {
                     node.apps.kinds::supportsWarmSessions,
                     node.apps.kinds::supportsEarlyStart,
                     node.users::all,
+                    rosters::isStudent,
                     running.placements()::knownNodes,
                     running.sessions().homes::of,
                     running.placements()::queuedKeys,
@@ -92,7 +93,7 @@ public final class CoursesFeature implements Feature {
             EnrollmentService members = new EnrollmentService(rosters, node.users.administration, node.audit);
             serveMembers(node, running, members);
             emptyDeletedGroups(node, running, records);
-            startEditors(node, running, courses, rosters, records);
+            startEditors(node, running, courses, records);
             Assignments.start(node, running, assignments, rosters);
             web.addRoutes(new CourseResources(courses, web.history, mapper, members, node.audit).routes());
         };
@@ -134,11 +135,7 @@ public final class CoursesFeature implements Feature {
     }
 
     private static void startEditors(
-            NodeContext node,
-            RunningNode running,
-            Courses courses,
-            Rosters rosters,
-            ReplicatedMap<CourseRecord> records) {
+            NodeContext node, RunningNode running, Courses courses, ReplicatedMap<CourseRecord> records) {
         Starts starts = new AccountStarts(
                 running.placements(),
                 running.cluster().sessions,
@@ -146,12 +143,7 @@ public final class CoursesFeature implements Feature {
                 node.users.statuses,
                 AccountStarts.DEFAULT_TIMEOUT);
         EarlyEditors editors = new EarlyEditors(
-                courses,
-                node.apps.catalog(),
-                rosters::isStudent,
-                starts,
-                running.web().history,
-                running.placements()::isLeadingGateway);
+                courses, node.apps.catalog(), starts, running.web().history, running.placements()::isLeadingGateway);
         OnDemandLoop loop = node.closer.add(new OnDemandLoop("course-editors", EarlyEditors.CHECK_INTERVAL, editors));
         records.subscribe((_, record) -> {
             if (record.editors().value()) loop.request();

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.carrel.base.OnDemandLoop;
 import org.carrel.base.RandomBytes;
@@ -20,7 +19,6 @@ import org.carrel.domain.session.HistoryQuery;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
-import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Meeting;
@@ -36,13 +34,7 @@ import org.slf4j.LoggerFactory;
 /// restarted gateway or another gateway simply continues.
 /// @param catalog the apps, with the access that courses add
 /// @param isLeading whether this gateway is the one that starts editors
-record EarlyEditors(
-        Courses courses,
-        AppCatalog catalog,
-        BiPredicate<Course, Owner> isStudent,
-        Starts starts,
-        History history,
-        BooleanSupplier isLeading)
+record EarlyEditors(Courses courses, AppCatalog catalog, Starts starts, History history, BooleanSupplier isLeading)
         implements OnDemandLoop.Task {
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -73,8 +65,7 @@ record EarlyEditors(
     private List<Principal> students(Course course, AppId id) {
         Optional<App> app = catalog.find(id).map(AppCatalog.Entry::app).filter(courses.startsEarly());
         if (app.isEmpty()) return List.of();
-        return courses.people().get().stream()
-                .filter(it -> course.includes(it) || isStudent.test(course, it.user()))
+        return courses.attendees(course)
                 .filter(it -> AccessPolicy.mayStart(it, app.get()))
                 .limit(course.people())
                 .toList();

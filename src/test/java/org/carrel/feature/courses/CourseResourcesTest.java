@@ -8,7 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
+import org.carrel.base.http.RequestId;
+import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.user.UserId;
+import org.carrel.session.StartResult;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
 import org.carrel.web.rest.RestApiFixture;
@@ -41,6 +46,20 @@ class CourseResourcesTest {
         assertThat(plan("ada", PLAN.replace("quiz", "quiz\",\"faithful")).status())
                 .isEqualTo(403);
         assertThat(fixture.audited).extracting(Audit.Entry::what).containsExactly(Audit.EventType.COURSE);
+    }
+
+    @Test
+    void the_editors_of_another_class_do_not_count_as_ready() throws Exception {
+        fixture.courses.addStudents(1);
+        for (String user : List.of("s0", "ben")) {
+            SessionKey key = new SessionKey(new UserId(user), new AppId("quiz"), SessionKey.DEFAULT_NAME);
+            var started = (StartResult.Granted) fixture.agent.startSession(key, new RequestId(user));
+            fixture.agent.ready(started.session().id());
+            fixture.agent.markUnopened(started.session().id());
+        }
+        JsonNode course =
+                RestApiFixture.body(plan("ada", PLAN.replace("}", ",\"groups\":[\"stats\"],\"editors\":true}")));
+        assertThat(course.at("/next/ready").asInt()).isEqualTo(1);
     }
 
     @Test
