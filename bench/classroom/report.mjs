@@ -24,7 +24,8 @@ function load(server, row) {
 }
 
 /** @param {Result} result */
-function count({ sessions, stoppedBy, answers, p95Ms, failures, intact = sessions, memoryLimitMib }) {
+function count({ sessions, stoppedBy, answers, p95Ms, failures, intact = sessions, memoryLimitMib, swapMib, swapLimitMib }) {
+  if (swapMib > swapLimitMib) return "not valid, because the machine's own swap was used";
   if (!answers) return 'no answer was timed';
   const details = `on ${Number((memoryLimitMib / 1024).toFixed(1))} GiB (p95 ${seconds(p95Ms)})`;
   if (failures || intact < sessions || p95Ms > MAX_P95_MS) return `**failed** at ${sessions} ${details}, with ${failures} failed requests`;

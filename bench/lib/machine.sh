@@ -4,6 +4,8 @@
 # The cgroup `machine` has the limit, and the server starts in `machine/server`. The clients run in `clients`, outside
 # the limit. Every process of a run is therefore in a cgroup of that run, and can be ended even if it was orphaned.
 
+# The run's CPU weight as a multiple of the default, so that other programs disturb it less.
+CPU_WEIGHT=20
 work='' groups='' memory_group=''
 
 create_machine() { # $1: MiB of memory, $2: MiB of swap
@@ -25,16 +27,19 @@ create_group() { # $1: parent
 create_v1_groups() {
     for controller in cpu pids memory; do
         create_group "/sys/fs/cgroup/$controller$(awk -F: -v c="$controller" '$2 ~ "(^|,)" c "(,|$)" { print $3 }' /proc/self/cgroup)"
+        [ $controller != cpu ] || echo $((CPU_WEIGHT * 1024)) >"$group/cpu.shares"
     done
     memory_group=$group/machine
     echo "$1M" >"$memory_group/memory.limit_in_bytes"
     echo "$(($1 + $2))M" >"$memory_group/memory.memsw.limit_in_bytes"
+    [ "$2" -gt 0 ] || echo 0 >"$memory_group/server/memory.swappiness"
 }
 
 create_v2_groups() {
     create_group /sys/fs/cgroup
     memory_group=$group/machine
     for parent in /sys/fs/cgroup "$group" "$memory_group"; do echo '+cpu +pids +memory' >"$parent/cgroup.subtree_control"; done
+    echo $((CPU_WEIGHT * 100)) >"$group/cpu.weight"
     echo "$1M" >"$memory_group/memory.max"
     echo "$2M" >"$memory_group/memory.swap.max"
 }
