@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
@@ -45,9 +43,7 @@ final class SleepMonitor implements AutoCloseable {
     }
 
     private final AgentContext agentContext;
-    /// Pages out one session at a time, which leaves the disk to sessions that wake.
-    private final ExecutorService pager = Executors.newSingleThreadExecutor(
-            Thread.ofVirtual().name("agent pager").factory());
+    private final Pager pager = new Pager(System::nanoTime);
     private final Map<SessionId, Candidate> candidates = new HashMap<>();
     private final Map<MemoryControl, Swap> swaps = new HashMap<>();
     private final Map<SessionId, Instant> retryAt = new HashMap<>();
@@ -156,12 +152,13 @@ final class SleepMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        pager.shutdownNow();
+        pager.close();
         spentHours.close();
     }
 
     private void wake(SessionRuntime runtime) throws InterruptedException {
         SessionId id = runtime.record().id();
+        pager.recordWake();
         runtime.recordSleeper(Optional.empty());
         SleepFile.write(agentContext.journal().directory(id), Optional.empty());
         agentContext.send(new NodeEvent.Awake(id));
