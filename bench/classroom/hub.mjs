@@ -18,6 +18,8 @@ c.DummyAuthenticator.password = "${options.password}"
 c.JupyterHub.spawner_class = "simple"
 c.SimpleLocalProcessSpawner.home_dir_template = "${directory}/{username}"
 c.Spawner.http_timeout = ${TIMEOUT_MS / 1000}
+# Another program can take a random port before the server listens on it, which would end the arrivals early.
+c.Spawner.pre_spawn_hook = lambda spawner: setattr(spawner, "port", 10000 + spawner.user.id)
 c.JupyterHub.services = [{"name": "bench", "api_token": "${adminToken}"}]
 c.JupyterHub.load_roles = [{"name": "bench", "services": ["bench"], "scopes": ["admin:users", "admin:servers", "tokens"]}]
 `;
