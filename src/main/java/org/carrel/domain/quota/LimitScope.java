@@ -31,8 +31,9 @@ public sealed interface LimitScope {
         };
     }
 
-    /// Returns whether a sleeping session counts toward this limit. A user's own limit always counts it, because waking
-    /// is never refused. An app's limit may stand for licenses, so it counts the session for as long as without sleep.
+    /// Returns whether a sleeping session counts toward this limit. A user's own limit always counts it, because
+    /// waking is never refused. An app's limit may stand for licenses, so it counts the session for as long as
+    /// without sleep.
     default boolean counts(Sleep sleep) {
         return switch (this) {
             case OfUser _, OfUserInApp _ -> true;
