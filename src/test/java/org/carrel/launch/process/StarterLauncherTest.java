@@ -197,6 +197,8 @@ class StarterLauncherTest extends ProcessContract {
             out.writeInt(0);
             out.writeInt(0);
             out.writeLong(0);
+            out.writeLong(0); // No cap.
+            out.writeLong(0); // No guarantee.
             out.writeByte(0);
             out.writeByte(0);
             text(out, "");
