@@ -30,6 +30,8 @@ import org.carrel.domain.home.Lineage;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
@@ -377,19 +379,26 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
         Stream<String> here = view.sessions().values().stream()
                 .filter(session -> session.state().isLive())
                 .filter(session -> homes.usesHomeOf(session.key(), user))
-                .map(session -> describe(session.key(), session.node()));
+                .map(session -> describe(session.key(), session.node()) + sleepNote(view, session.id()));
         Stream<String> elsewhere = view.others().values().stream()
                 .filter(other -> other.unreachableSince().isEmpty())
                 .flatMap(other -> other.hint().stream()
                         .flatMap(hint -> hint.sessions().stream())
                         .filter(session -> homes.usesHomeOf(session.key(), user))
-                        .map(session -> describe(session.key(), other.name())));
+                        .map(session -> describe(session.key(), other.name()) + sleepNote(view, session.id())));
         return Stream.concat(here, elsewhere).distinct().limit(5).toList();
     }
 
     private static <T> Answer<T> refuseAsInUse(Owner user, List<String> inUse) {
         return new Answer.Refused<>("the home directory of " + user + " is in use by these sessions: "
                 + String.join(", ", inUse) + "; stop them first");
+    }
+
+    /// A user may have left a sleeper days ago, and believe that nothing is running.
+    private static String sleepNote(View view, SessionId id) {
+        return view.session(id).filter(Session::isAsleep).isPresent()
+                ? " (asleep, possibly for days; `carrel stop " + id + "` stops it)"
+                : "";
     }
 
     private static String describe(SessionKey key, NodeName node) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
@@ -19,13 +20,17 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
+import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.session.Sleep;
+import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.service.HomeService.Answer;
@@ -251,6 +256,23 @@ class HomeMoveTest {
         assertThat(awaitMove(n2).state()).isEqualTo(Move.State.DONE);
         assertThat(n2.homes.registry().all().entry(ADA))
                 .contains(new HomeLocations.Entry(n2.name, 5, Optional.of(Accounts.BY_NAME.idOf(ADA))));
+    }
+
+    @Test
+    void a_move_that_a_sleeper_blocks_says_how_to_stop_the_session() throws Exception {
+        Node n1 = new Node("n1");
+        Node n2 = new Node("n2");
+        n1.homes.recordStart(NOTEBOOK);
+        n2.homes.registry().merge(n1.homes.registry().all());
+        SessionId id = SessionId.of(new byte[10]);
+        var ready = new SessionState.Ready(
+                new Workload(new Handle("fake", 1, Map.of()), new Endpoint.Tcp(1), OptionalLong.empty()));
+        Session sleeper = new Session(
+                        id, NOTEBOOK, new KindId("jupyter"), Resources.NONE, n1.name, Instant.EPOCH, ready)
+                .withSleep(Optional.of(Sleep.startingAt(Instant.EPOCH)));
+        n1.board.publish(new View(1, Map.of(id, sleeper), Map.of(), List.of()));
+        n2.homeService.fetch(ADA, true);
+        assertThat(awaitMove(n2).reason()).contains("on n1 (asleep", "carrel stop " + id);
     }
 
     private static Path aside(Node node) throws IOException {
