@@ -66,22 +66,31 @@ final class NodesCommand extends ApiCommand {
         if (ansible.inventory || ansible.list || ansible.host.isPresent())
             environment().out().print(inventory(nodes, client.isLocal(), warning));
         else if (server.json) printJson(list);
-        else
-            printTable(
-                    List.of(
-                            "NODE",
-                            "STATE",
-                            "ADDRESS",
-                            "PHI",
-                            "HEARTBEAT",
-                            "SESSIONS",
-                            "CPU",
-                            "MEMORY",
-                            "LOAD",
-                            "VERSION",
-                            "REVISION"),
-                    nodes.stream().map(NodesCommand::row).toList());
+        else printNodes(nodes);
         return ExitCode.OK.code();
+    }
+
+    private void printNodes(List<NodeInfo> nodes) {
+        printTable(
+                List.of(
+                        "NODE",
+                        "STATE",
+                        "ADDRESS",
+                        "PHI",
+                        "HEARTBEAT",
+                        "SESSIONS",
+                        "CPU",
+                        "MEMORY",
+                        "LOAD",
+                        "VERSION",
+                        "REVISION"),
+                nodes.stream().map(NodesCommand::row).toList());
+        int asleep = nodes.stream().mapToInt(NodesCommand::asleep).sum();
+        if (asleep > 0) printlnError("Asleep: " + asleep + ". Sleeping sessions use no slot, so SESSIONS omits them.");
+    }
+
+    private static int asleep(NodeInfo node) {
+        return Objects.requireNonNullElse(node.sleepingSessions(), 0);
     }
 
     /// @param warning a warning to include as a comment in the YAML output, which is usually saved and used later
@@ -120,7 +129,7 @@ final class NodesCommand extends ApiCommand {
                 Optional.ofNullable(node.lastHeartbeatMs())
                         .map(millis -> Formatting.seconds(millis) + " ago")
                         .orElse("-"),
-                node.sessions() + "/" + node.maxSessions(),
+                (node.sessions() - asleep(node)) + "/" + node.maxSessions(),
                 measured ? String.format(Locale.ROOT, "%.0f %%", node.cpuPercent()) : "-",
                 measured
                         ? Formatting.bytes(node.memoryUsedBytes()) + "/" + Formatting.bytes(node.memoryTotalBytes())

@@ -545,6 +545,14 @@ class CommandsTest {
     }
 
     @Test
+    void sleepers_use_no_slots_in_the_node_list() {
+        server.fixture.agent.putMember(node("n2", "0.13.0", 7, 6));
+        assertThat(run("nodes")).isZero();
+        assertThat(output()).containsPattern("(?m)^n2 .* 1/4 ");
+        assertThat(errors()).contains("Asleep: 6.");
+    }
+
+    @Test
     void a_partial_node_list_says_so_in_every_format() throws Exception {
         assertThat(run("nodes")).isZero();
         assertThat(err.toString()).isEmpty();
@@ -1102,6 +1110,10 @@ class CommandsTest {
     }
 
     private static OtherNode nodeWithVersion(String name, String version) {
+        return node(name, version, 0, 0);
+    }
+
+    private static OtherNode node(String name, String version, int sessions, int asleep) {
         NodeName node = new NodeName(name);
         NodeFacts facts = new NodeFacts(
                 node,
@@ -1109,7 +1121,7 @@ class CommandsTest {
                 FakeAgent.NOW,
                 new Capacity(Resources.NONE, 4, 1),
                 Resources.NONE,
-                0,
+                sessions,
                 0,
                 0,
                 false,
@@ -1119,7 +1131,9 @@ class CommandsTest {
                 0,
                 "",
                 Metadata.NONE,
-                List.of());
+                List.of(),
+                asleep,
+                Optional.empty());
         OtherNode.Hint hint = new OtherNode.Hint(
                 facts,
                 new Candidate("10.0.0.2", 7443),
