@@ -26,6 +26,7 @@ import org.carrel.session.Homes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Finds a node for one session request by running a `PlacementState` state machine. This class provides the event
 /// queue, the timer and the calls to other nodes.
@@ -231,16 +232,24 @@ final class Placement {
         if (next.equals(stage)) return;
         stage = next;
         if (next instanceof PlacementStage.Finished(var placementOutcome))
-            log.info(
-                    "placement finished user={} app={} name={} ticket={} outcome=\"{}\" attempts={} took_ms={}",
-                    request.key().owner(),
-                    request.key().app(),
-                    request.key().name(),
-                    ticket,
-                    describe(placementOutcome),
-                    attempts,
-                    (System.nanoTime() - startNanos) / 1_000_000);
+            log.atLevel(levelOf(placementOutcome))
+                    .log(
+                            "placement finished user={} app={} name={} ticket={} outcome=\"{}\" attempts={} took_ms={}",
+                            request.key().owner(),
+                            request.key().app(),
+                            request.key().name(),
+                            ticket,
+                            describe(placementOutcome),
+                            attempts,
+                            (System.nanoTime() - startNanos) / 1_000_000);
         notifyAll();
+    }
+
+    /// A course repeats the early start of each student's editor until there is room.
+    private Level levelOf(PlacementOutcome outcome) {
+        return request.selection().isEarlyStart() && !(outcome instanceof PlacementOutcome.Placed)
+                ? Level.DEBUG
+                : Level.INFO;
     }
 
     private static String describe(PlacementOutcome placementOutcome) {
