@@ -28,4 +28,9 @@ class VsCodeDriverTest extends KindContract {
         assertThat(driver().startProblem(app(driver(), Optional.empty(), List.of("/bin/sh"))))
                 .isEmpty();
     }
+
+    @Test
+    void a_disconnected_page_keeps_its_kernels_for_the_week_that_a_session_may_sleep() {
+        assertThat(driver().environmentForSleep()).containsEntry("CODE_SERVER_RECONNECTION_GRACE_TIME", "604800");
+    }
 }
