@@ -97,9 +97,11 @@ public final class ChargePlan {
 
     /// Returns the sleepers that must end so that waiting users can start. Otherwise sleepers could close the node
     /// for a week. The largest go first, so that the fewest users lose their variables.
+    /// @param reserved the charges of the granted starts, which are part of `load` and start strictly in order
     /// @param waiting the charges of the waiting requests. A request that would not fit anyway displaces nobody
     /// @param isExpendable see `Sleep.isExpendable`
-    public Set<SessionId> sleepersInTheWay(NodeLoad load, List<Resources> waiting, Predicate<SessionId> isExpendable) {
+    public Set<SessionId> sleepersInTheWay(
+            NodeLoad load, List<Resources> reserved, List<Resources> waiting, Predicate<SessionId> isExpendable) {
         List<Map.Entry<SessionId, Long>> largestFirst = sleeperBytes.entrySet().stream()
                 .filter(it -> isExpendable.test(it.getKey()))
                 .sorted(Map.Entry.<SessionId, Long>comparingByValue().reversed())
@@ -107,8 +109,8 @@ public final class ChargePlan {
         long expendableBytes =
                 largestFirst.stream().mapToLong(Map.Entry::getValue).sum();
         NodeLoad cleared = load.withIdleAsleep().minus(0, new Resources(0, expendableBytes));
-        NodeLoad served = cleared;
-        for (Resources charge : waiting) if (served.fits(charge)) served = served.plus(charge);
+        for (Resources charge : reserved) cleared = cleared.minus(charge);
+        NodeLoad served = withStartsThatFit(cleared, reserved, waiting);
         if (served.equals(cleared)) return Set.of();
         long excess = served.committed().memoryBytes()
                 + expendableBytes
@@ -120,6 +122,16 @@ public final class ChargePlan {
             excess -= sleeper.getValue();
         }
         return chosen;
+    }
+
+    private static NodeLoad withStartsThatFit(NodeLoad load, List<Resources> reserved, List<Resources> waiting) {
+        NodeLoad served = load;
+        for (Resources charge : reserved) {
+            if (!served.fits(charge)) return served;
+            served = served.plus(charge);
+        }
+        for (Resources charge : waiting) if (served.fits(charge)) served = served.plus(charge);
+        return served;
     }
 
     /// Returns the sessions that must sleep to bring the load within the capacity, longest idle first.

@@ -314,6 +314,14 @@ public final class NodeState {
         return new SessionTransitions(this, Instant.EPOCH).usersLoad();
     }
 
+    /// Returns the charges of the users' sessions that are granted but not yet starting, oldest first.
+    public List<Resources> reservedCharges() {
+        return entries.in(Group.UNSTEADY).stream()
+                .filter(it -> it.state() instanceof Reserved && !it.isSeat() && isInUse(it))
+                .map(entries::chargeOf)
+                .toList();
+    }
+
     /// Returns the charges of the sessions that wait for capacity and have no reservation yet, oldest first.
     public List<Resources> waitingCharges(Instant now) {
         Set<SessionKey> seen = new HashSet<>();

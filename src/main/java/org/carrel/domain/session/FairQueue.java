@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 /// @param <W> the type of the requested resource
 public record FairQueue<W>(int maxSize, Duration gracePeriod, List<Waiter<W>> waiters) {
     /// How long a waiter keeps its position without repeating its request.
-    private static final Duration RETENTION = Duration.ofSeconds(60);
+    public static final Duration RETENTION = Duration.ofSeconds(60);
     private static final Duration MAX_RETRY_INTERVAL = Duration.ofSeconds(10);
 
     /// A queued request.

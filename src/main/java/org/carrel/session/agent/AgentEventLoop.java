@@ -23,7 +23,6 @@ import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.SessionTable;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewPublisher;
-import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEffect;
 import org.carrel.domain.node.NodeEvent;
@@ -108,9 +107,8 @@ final class AgentEventLoop implements AutoCloseable {
         queue.put(new QueuedEvent(event, new CompletableFuture<>()));
     }
 
-    /// See `NodeState.waitingCharges`.
-    List<Resources> waitingCharges() {
-        return state.waitingCharges(time.instant());
+    NodeState state() {
+        return state;
     }
 
     /// Replaces the usage samples, and makes the event loop publish them.

@@ -27,6 +27,7 @@ import org.carrel.domain.node.MeasuredUse;
 import org.carrel.domain.node.MeasuredUse.Phase;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.node.NodeLoad;
+import org.carrel.domain.node.NodeState;
 import org.carrel.domain.node.Overcommit;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.Session;
@@ -154,9 +155,11 @@ final class UseMeter implements AlertSource {
     }
 
     private void crowdOut(ChargePlan plan, View view, List<Reading> readings, MemoryControl machine) {
+        NodeState state = eventLoop.state();
         Set<SessionId> inTheWay = new HashSet<>(plan.sleepersInTheWay(
-                load(),
-                eventLoop.waitingCharges(),
+                state.load(),
+                state.reservedCharges(),
+                state.waitingCharges(agentContext.now()),
                 id -> view.session(id).filter(Session::isExpendable).isPresent()));
         for (Reading it : readings)
             if (inTheWay.contains(it.session().id())

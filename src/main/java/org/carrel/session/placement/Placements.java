@@ -86,6 +86,7 @@ public final class Placements implements Starts, AutoCloseable {
     private final QuotaClient quotaClient;
     private final UserChoices choices;
     private final RecentSessionEnds recentEnds;
+    private final RefusedStarts refusedStarts;
     private final Map<Ticket, Placement> open = new ConcurrentHashMap<>();
     private final AtomicLong idCounter = new AtomicLong();
     private final String run = RandomBytes.hex(6);
@@ -146,6 +147,7 @@ public final class Placements implements Starts, AutoCloseable {
                 time,
                 AllowedOptionsCache.DEFAULT_TIMEOUT));
         this.recentEnds = new RecentSessionEnds(parts.views(), parts.time());
+        this.refusedStarts = new RefusedStarts(views, this::call, time);
         this.quotaClient = new QuotaClient(new QuotaClient.Parts(
                 parts.views(),
                 catalog,
@@ -226,6 +228,8 @@ public final class Placements implements Starts, AutoCloseable {
         // The placement may have succeeded before it was canceled.
         if (placement.awaitResult(TIMEOUT, false) instanceof PlacementStage.Finished(var placementOutcome)
                 && placementOutcome instanceof PlacementOutcome.Placed) return toStartResult(placementOutcome);
+        if (placementStage instanceof PlacementStage.Queued)
+            refusedStarts.onRefused(request, nodeTracker.current().candidates(request));
         return new StartResult.Full(describeDelay(placementStage, placement.request()), RETRY);
     }
 
@@ -410,6 +414,7 @@ public final class Placements implements Starts, AutoCloseable {
     private void onFinished(Placement placement) {
         open.values().remove(placement);
         SessionKey key = placement.request().key();
+        if (placement.startedSession().isPresent()) refusedStarts.onStarted(key);
         placement
                 .startedSession()
                 .ifPresentOrElse(

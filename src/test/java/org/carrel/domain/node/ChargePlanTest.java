@@ -71,10 +71,29 @@ class ChargePlanTest {
     void expendable_sleepers_give_way_only_to_a_waiting_request_that_then_fits() {
         ChargePlan plan = new ChargePlan(List.of(guaranteedSleeper(1), guaranteedSleeper(2)), 1500 * MIB);
         List<Resources> waiting = List.of(new Resources(0, 500 * MIB));
-        assertThat(plan.sleepersInTheWay(load(1010, 0), waiting, _ -> true)).containsExactly(id(1));
-        assertThat(plan.sleepersInTheWay(load(1010, 0), waiting, _ -> false)).isEmpty();
-        assertThat(plan.sleepersInTheWay(load(1010, 0), List.of(), _ -> true)).isEmpty();
-        assertThat(plan.sleepersInTheWay(load(1900, 1), waiting, _ -> true)).isEmpty();
+        assertThat(plan.sleepersInTheWay(load(1010, 0), List.of(), waiting, _ -> true))
+                .containsExactly(id(1));
+        assertThat(plan.sleepersInTheWay(load(1010, 0), List.of(), waiting, _ -> false))
+                .isEmpty();
+        assertThat(plan.sleepersInTheWay(load(1010, 0), List.of(), List.of(), _ -> true))
+                .isEmpty();
+        assertThat(plan.sleepersInTheWay(load(1900, 1), List.of(), waiting, _ -> true))
+                .isEmpty();
+    }
+
+    @Test
+    void a_granted_start_displaces_sleepers_only_if_that_lets_it_start() {
+        ChargePlan plan = new ChargePlan(List.of(guaranteedSleeper(1)), 1500 * MIB);
+        Resources small = new Resources(0, 100 * MIB);
+        Resources large = new Resources(0, 500 * MIB);
+        assertThat(plan.sleepersInTheWay(load(1005, 2), List.of(small), List.of(), _ -> true))
+                .containsExactly(id(1));
+        assertThat(plan.sleepersInTheWay(load(1000, 2), List.of(small), List.of(), _ -> true))
+                .as("the start only waits for its turn")
+                .isEmpty();
+        assertThat(plan.sleepersInTheWay(load(1505, 3), List.of(large, small), List.of(), _ -> true))
+                .as("the start is behind one that cannot fit")
+                .isEmpty();
     }
 
     private static MeasuredUse guaranteedSleeper(int number) {

@@ -25,6 +25,7 @@ final class FakeKind implements KindDriver {
     volatile Set<KindTrait> traits = Set.of();
     /// The account under which sessions run, or empty to use the owner's account.
     volatile Optional<Owner> account = Optional.empty();
+    volatile Map<String, String> environmentForSleep = Map.of();
     volatile boolean showsPages = true;
     /// The path prefix that was passed to the latest call of `plan`.
     volatile String prefix = "none yet";
@@ -61,6 +62,11 @@ final class FakeKind implements KindDriver {
                 Map.of("token", site.secret().value()),
                 List.of(new Header("X-Token", site.secret().value())),
                 new Probe.Get("/", 200, 399));
+    }
+
+    @Override
+    public Map<String, String> environmentForSleep() {
+        return environmentForSleep;
     }
 
     @Override

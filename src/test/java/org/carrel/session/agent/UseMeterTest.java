@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -149,6 +150,38 @@ class UseMeterTest {
         assertThat(readySessions()).isEqualTo(3);
     }
 
+    @Test
+    void a_granted_start_displaces_a_sleeper_if_sleep_frees_less_than_expected() throws Exception {
+        swap.lockedBytes = 30 * MIB;
+        fixture.kind.traits = Set.of(KindTrait.KEEPS_FILES);
+        SessionId expendable = start("ada");
+        fixture.clockOffset.set(Duration.ofHours(3));
+        AgentFixture.await(
+                agent,
+                view -> view.session(expendable).orElseThrow().isExpendable()
+                        && facts().committed().memoryBytes() == swap.lockedBytes
+                        && facts().overcommit().orElseThrow().reclaimable().equals(Resources.NONE));
+        SessionId idle = start("ben");
+        fixture.clockOffset.set(Duration.ofHours(3).plusMinutes(2));
+        AgentFixture.await(agent, _ -> facts().overcommit().orElseThrow().idleSessions() == 1);
+        addAppOf400MiB();
+        fixture.startAndAwaitReady(agent, "dan", "large");
+        assertThat(agent.current().session(expendable).orElseThrow().state().toString())
+                .contains("short of memory");
+        assertThat(agent.current().session(idle).orElseThrow().isAsleep()).isTrue();
+    }
+
+    @Test
+    void only_a_session_under_the_cap_gets_its_drivers_variables_for_sleep() throws Exception {
+        fixture.kind.environmentForSleep = Map.of("GRACE", "week");
+        assertThat(fixture.machine.of(start("ada")).orElseThrow().spec.environment())
+                .containsEntry("GRACE", "week");
+        fixture.capacity = new Capacity(new Resources(1000, 800 * MIB), 3, 2);
+        restart();
+        assertThat(fixture.machine.of(start("ben")).orElseThrow().spec.environment())
+                .doesNotContainKey("GRACE");
+    }
+
     private void threeExpendableSleepers() throws Exception {
         fixture.kind.traits = Set.of(KindTrait.KEEPS_FILES);
         for (String user : List.of("ada", "ben", "cy")) start(user);
@@ -160,13 +193,18 @@ class UseMeterTest {
                         && facts().overcommit().orElseThrow().reclaimable().equals(Resources.NONE));
     }
 
-    private void waitInLineFor400MiB() throws Exception {
+    private Resources addAppOf400MiB() {
         Resources demand = new Resources(50, 400 * MIB);
         fixture.app("large", "answers")
                 .apps
                 .compute(
                         new AppId("large"),
                         (_, it) -> new AppCatalog.Entry(it.app().withDemand(demand), Optional.empty()));
+        return demand;
+    }
+
+    private void waitInLineFor400MiB() throws Exception {
+        Resources demand = addAppOf400MiB();
         var query = new NodeEvent.Query(
                 AgentFixture.key("dan", "large"),
                 demand,

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,7 @@ import org.carrel.domain.app.Audience;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Capacity;
+import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
@@ -44,9 +46,12 @@ import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.quota.CalendarWeek;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.Sleep;
+import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.Homes;
@@ -167,6 +172,17 @@ final class PlacementFixture implements AutoCloseable {
 
         synchronized void drain() {
             on(new NodeEvent.Drain(true));
+        }
+
+        synchronized void makeExpendable(SessionId session) {
+            on(new NodeEvent.Launched(
+                    session, new Workload(new Handle("fake", 1, Map.of()), new Endpoint.Tcp(1), OptionalLong.empty())));
+            on(new NodeEvent.ProbeSucceeded(session));
+            on(new NodeEvent.Asleep(session, new Sleep(Instant.EPOCH, 0, true)));
+        }
+
+        synchronized List<Resources> waitingCharges() {
+            return state.waitingCharges(Instant.now());
         }
 
         synchronized void end(SessionId session) {

@@ -5,12 +5,17 @@ import static org.carrel.session.placement.PlacementFixture.immediateRequest;
 import static org.carrel.session.placement.PlacementFixture.key;
 import static org.carrel.session.placement.PlacementFixture.waitingRequest;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +26,7 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.AppReadiness;
@@ -37,11 +43,17 @@ import org.carrel.session.StartResult;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class PlacementsTest {
     private static Session assertStarted(StartResult answer) {
         assertThat(answer).isInstanceOf(StartResult.Granted.class);
         return ((StartResult.Granted) answer).session();
+    }
+
+    private static Session startOn(PlacementFixture.Node node, String user) throws InterruptedException {
+        return assertStarted(node.placements.start(new SessionRequest(
+                PlacementFixture.key(user), new RequestId(user), Optional.of(node.name), false, false)));
     }
 
     private static PlacementStage assertWaiting(StartResult answer) {
@@ -426,6 +438,60 @@ class PlacementsTest {
             SessionKey unknown = new SessionKey(key("ada").owner(), new AppId("what"), "default");
             assertThat(lab.node(1).placements.start(SessionRequest.now(unknown, new RequestId("r"))))
                     .isInstanceOf(StartResult.Impossible.class);
+        }
+    }
+
+    @Test
+    void a_refused_start_asks_a_node_with_sleepers_for_room_until_it_is_served() throws Exception {
+        try (PlacementFixture lab = new PlacementFixture(1, 1)) {
+            Placements placements = lab.node(1).placements;
+            lab.node(2).makeExpendable(startOn(lab.node(2), "ada").id());
+            startOn(lab.node(2), "ben");
+            Session other = startOn(lab.node(1), "cy");
+            lab.gossip();
+            assertThat(placements.start(immediateRequest("dan", "first"))).isInstanceOf(StartResult.Full.class);
+            Await.until("the placement has ended", () -> placements.size() == 0);
+            Await.until(
+                    "n2 knows the demand", () -> lab.node(2).waitingCharges().size() == 1);
+            SessionKey another = new SessionKey(PlacementFixture.key("dan").owner(), PlacementFixture.APP_ID, "other");
+            // The user already has an entry, so this request leaves none behind.
+            assertThat(placements.start(SessionRequest.now(another, new RequestId("other"))))
+                    .isInstanceOf(StartResult.Full.class);
+            Await.until("the placement has ended", () -> placements.size() == 0);
+
+            lab.node(1).end(other.id());
+            lab.gossip();
+            assertStarted(placements.start(immediateRequest("dan", "second")));
+            Await.until(
+                    "n2 forgets the demand", () -> lab.node(2).waitingCharges().isEmpty());
+        }
+    }
+
+    @Test
+    void a_refusal_is_logged_unless_the_start_was_early() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(Placement.class);
+        List<String> lines = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                lines.add(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        logger.addAppender(appender);
+        logger.setLevel(Level.INFO);
+        try (PlacementFixture lab = new PlacementFixture(1)) {
+            lab.node(1).problem = Optional.of("no spare capacity");
+            Selection early = Selection.NONE.withUnopenedUntil(Optional.of(PlacementFixture.WEEK_ENDS));
+            lab.node(1)
+                    .placements
+                    .start(new SessionRequest(
+                            PlacementFixture.key("early"), new RequestId("a"), Optional.empty(), early, false, false));
+            lab.node(1).placements.start(immediateRequest("ordinary", "b"));
+            assertThat(lines).anyMatch(it -> it.contains("user=ordinary")).noneMatch(it -> it.contains("user=early"));
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(appender);
         }
     }
 }
