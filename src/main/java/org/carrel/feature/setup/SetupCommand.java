@@ -72,8 +72,7 @@ final class SetupCommand extends ConsoleCommand {
     public Integer call() throws IOException, InterruptedException, CommandException {
         if (!dryRun) LocalServer.requireService();
         Prompter prompter = new Prompter(environment());
-        List<SetupPlan.Step> swapSteps =
-                swapFile().steps(swap.isPresent() ? prompter.accept("--swap", swap.get(), SwapFile::parseSize) : 0);
+        List<SetupPlan.Step> swapSteps = planSwap(prompter);
         Optional<LocalServer> current =
                 configuration.get().load() instanceof Configuration.Loaded.Usable(var old, var _)
                         ? Optional.of(new LocalServer(old, old.http().listen(), features, environment()))
@@ -100,6 +99,13 @@ final class SetupCommand extends ConsoleCommand {
             if (swap.isEmpty() && !swapFile().machineHasSwap()) offerSwap(prompter);
             printResult(plan, new FirstAdministrator(server.client(), answers.administrator()).ensure());
         });
+    }
+
+    private List<SetupPlan.Step> planSwap(Prompter prompter) throws IOException, CommandException {
+        long bytes = swap.isPresent() ? prompter.accept("--swap", swap.get(), SwapFile::parseSize) : 0;
+        Optional<String> problem = swapFile().spaceProblem(bytes);
+        if (problem.isPresent()) throw new CommandException(ExitCode.USAGE, "--swap is too large: " + problem.get());
+        return swapFile().steps(bytes);
     }
 
     /// This question comes last and needs no answer, because existing scripts type their answers in a fixed order.

@@ -2,6 +2,7 @@ package org.carrel.feature.setup;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.base.MachineMemory;
 import org.carrel.base.file.AdministratorFiles;
 import org.carrel.base.yaml.InvalidValueException;
@@ -61,15 +63,25 @@ record SwapFile(Path root, SystemPackages.Tools tools) {
         AdministratorFiles.write(root.resolve("etc/fstab"), added.getBytes(StandardCharsets.ISO_8859_1), "rw-r--r--");
     }
 
+    /// Returns why the disk cannot take a new swap file of this size, if it cannot.
+    Optional<String> spaceProblem(long bytes) throws IOException {
+        if (bytes == 0 || Files.exists(file(), LinkOption.NOFOLLOW_LINKS)) return Optional.empty();
+        long room = disk().getUsableSpace() / 4 * 3 >> 20 << 20;
+        return bytes <= room
+                ? Optional.empty()
+                : Optional.of("the swap file would fill the disk; choose at most " + Quantities.format(room));
+    }
+
+    private FileStore disk() throws IOException {
+        return Files.getFileStore(root.resolve("var"));
+    }
+
     private void create(long bytes) throws IOException, InterruptedException {
-        var disk = Files.getFileStore(root.resolve("var"));
-        long room = disk.getUsableSpace() / 4 * 3 >> 20 << 20;
-        if (bytes > room)
-            throw new IOException(
-                    "the swap file would nearly fill the disk; choose at most " + Quantities.format(room));
+        Optional<String> problem = spaceProblem(bytes);
+        if (problem.isPresent()) throw new IOException(problem.get());
         Files.createFile(file(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
-            if (disk.type().equals("btrfs")) run("chattr", "+C");
+            if (disk().type().equals("btrfs")) run("chattr", "+C");
             run("fallocate", "--length=" + bytes);
             run("/sbin/mkswap");
             run("/sbin/swapon");

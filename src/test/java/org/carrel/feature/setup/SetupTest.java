@@ -61,12 +61,14 @@ class SetupTest {
     }
 
     @Test
-    void a_swap_file_is_planned_only_on_request() {
+    void a_swap_file_is_planned_only_on_request() throws Exception {
+        Files.createDirectories(directory.resolve("var"));
         assertThat(dryRun(0, PROXY + REST + " --yes")).doesNotContain("swap");
         assertThat(dryRun(0, PROXY + REST + " --swap none")).doesNotContain("swap");
-        assertThat(dryRun(0, PROXY + REST + " --swap 2G")).contains("will hold users' data", "Start Carrel");
-        assertThat(dryRun(0, "--swap 2G")).contains("will hold users' data").doesNotContain("Start Carrel");
+        assertThat(dryRun(0, PROXY + REST + " --swap 64M")).contains("will hold users' data", "Start Carrel");
+        assertThat(dryRun(0, "--swap 64M")).contains("will hold users' data").doesNotContain("Start Carrel");
         assertThat(dryRun(2, "--swap 16")).contains("at least 64M");
+        assertThat(dryRun(2, "--swap 900000G")).contains("fill the disk", "choose at most");
     }
 
     @Test
