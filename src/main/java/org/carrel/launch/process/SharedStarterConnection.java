@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.carrel.launch.process.StarterMessages.Request;
@@ -17,9 +18,14 @@ import org.jspecify.annotations.Nullable;
 /// Sharing matters because Carrel measures every session every few seconds. Each new connection costs the starter a
 /// thread and two name lookups, which may go to a directory server.
 final class SharedStarterConnection {
+    /// Without this limit, a slow starter would get a connection for every session in every round, and would have
+    /// none left for starts and stops.
+    static final int MAX_EXTRA_CONNECTIONS = 16;
+
     private final StarterConnection starter;
     private final Duration lockTimeout;
     private final ReentrantLock lock = new ReentrantLock();
+    private final Semaphore extraConnections = new Semaphore(MAX_EXTRA_CONNECTIONS);
     private @Nullable SocketChannel channel;
 
     /// @param lockTimeout how long a caller waits for the shared connection before opening its own. The request
@@ -30,7 +36,7 @@ final class SharedStarterConnection {
     }
 
     Response exchange(Request.Measure request) throws IOException {
-        if (!acquire()) return starter.exchange(request);
+        if (!acquire()) return exchangeSeparately(request);
         boolean answered = false;
         try {
             Response response = exchangeShared(request);
@@ -42,12 +48,23 @@ final class SharedStarterConnection {
         }
     }
 
+    /// Takes the shared connection and returns true, or takes a permit for an extra connection and returns false.
     private boolean acquire() throws InterruptedIOException {
         try {
-            return lock.tryLock(lockTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (lock.tryLock(lockTimeout.toMillis(), TimeUnit.MILLISECONDS)) return true;
+            if (extraConnections.tryAcquire(Starter.IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) return false;
+            throw new InterruptedIOException("timed out while waiting for the privileged starter");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for the privileged starter");
+        }
+    }
+
+    private Response exchangeSeparately(Request request) throws IOException {
+        try {
+            return starter.exchange(request);
+        } finally {
+            extraConnections.release();
         }
     }
 

@@ -4,6 +4,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -138,11 +139,7 @@ final class Starter implements AutoCloseable {
                 log.warn("privileged starter refused a connection from an unauthorized user peer={}", peer.getName());
                 return;
             }
-            boolean first = true;
-            while (serveRequest(channel, watchdog, first)) {
-                first = false;
-                watchdog.recordActivity();
-            }
+            while (serveRequest(channel, watchdog)) watchdog.recordActivity();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
@@ -152,11 +149,13 @@ final class Starter implements AutoCloseable {
 
     /// Handles one request, and returns whether the connection stays open. It stays open only after a successful
     /// `Measure` request; see `SharedStarterConnection`.
-    private boolean serveRequest(SocketChannel channel, InactivityWatchdog watchdog, boolean first)
+    private boolean serveRequest(SocketChannel channel, InactivityWatchdog watchdog)
             throws IOException, InterruptedException {
         Response response;
+        boolean hasRequest = false;
         try {
             Request request = StarterWire.readRequest(channel);
+            hasRequest = true;
             if (request instanceof Request.Engine) {
                 ContainerEngineProxy.forward(
                         channel,
@@ -171,11 +170,18 @@ final class Starter implements AutoCloseable {
         } catch (LaunchException e) {
             response = new Response.Refused(String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
-            if (!first && e instanceof EOFException) return false;
+            // A client that leaves without reading the last response resets the connection.
+            if (!hasRequest && (e instanceof EOFException || e instanceof SocketException)) return false;
             log.warn("privileged starter could not handle a request reason={}", e.toString());
             response = new Response.Failed(String.valueOf(e.getMessage()));
         }
-        StarterWire.writeResponse(channel, response);
+        try {
+            StarterWire.writeResponse(channel, response);
+        } catch (IOException e) {
+            if (!hasDisconnected(channel)) throw e;
+            log.debug("privileged starter dropped a response because the client has disconnected");
+            return false;
+        }
         return response instanceof Response.Measured;
     }
 
@@ -192,7 +198,7 @@ final class Starter implements AutoCloseable {
             }
             case Request.SendSignal(var signal, var to) -> done(() -> processControl.signal(to, signal));
             case Request.MarkReady(var identity) -> done(() -> processControl.onReady(identity));
-            case Request.Measure(var identity) -> new Response.Measured(processControl.usage(identity));
+            case Request.Measure(var identity) -> measure(identity, client);
             case Request.FindCap(var isForContainers) ->
                 new Response.FoundCap(cgroups.capGroup(isForContainers)
                         .map(it -> it.directory().toString())
@@ -325,12 +331,28 @@ final class Starter implements AutoCloseable {
     /// already have scanned for running sessions, and would never find a session that starts after the scan.
     private SessionLeader start(ProcessSpec job, Path home, SocketChannel client)
             throws IOException, LaunchException, InterruptedException {
-        client.configureBlocking(false);
-        int bytesRead = client.read(ByteBuffer.allocate(1));
-        client.configureBlocking(true);
-        if (bytesRead != 0)
+        if (hasDisconnected(client))
             throw new LaunchException("the Carrel process that requested this session has disconnected");
         return processControl.start(job, home);
+    }
+
+    /// On an overloaded machine, the client gives up on many measurements, and asks again in its next round.
+    private Response measure(SessionLeader identity, SocketChannel client) throws IOException, LaunchException {
+        if (hasDisconnected(client))
+            throw new LaunchException("the Carrel process that requested this measurement has disconnected");
+        return new Response.Measured(processControl.usage(identity));
+    }
+
+    /// A client sends nothing while it waits for a response.
+    private static boolean hasDisconnected(SocketChannel client) throws IOException {
+        client.configureBlocking(false);
+        try {
+            return client.read(ByteBuffer.allocate(1)) != 0;
+        } catch (SocketException reset) {
+            return true;
+        } finally {
+            client.configureBlocking(true);
+        }
     }
 
     private static void close(SocketChannel channel) {

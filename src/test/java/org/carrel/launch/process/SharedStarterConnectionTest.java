@@ -10,6 +10,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Launcher.Usage;
@@ -81,6 +83,21 @@ class SharedStarterConnectionTest {
                 answer(own, second);
             }
             answer(hanging, first);
+        }
+    }
+
+    @Test
+    void a_slow_starter_gets_a_limited_number_of_connections() throws Exception {
+        line = new SharedStarterConnection(starter, Duration.ZERO);
+        List<SocketChannel> slow = new ArrayList<>();
+        for (int i = 0; i <= SharedStarterConnection.MAX_EXTRA_CONNECTIONS; i++) {
+            var _ = ask();
+            slow.add(listener.accept());
+        }
+        FutureTask<Response> waiting = askAndWaitInLine();
+        for (SocketChannel each : slow) each.close();
+        try (SocketChannel next = listener.accept()) {
+            answer(next, waiting);
         }
     }
 

@@ -3,6 +3,10 @@ package org.carrel.launch.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -33,6 +38,7 @@ import org.carrel.support.HungDisk;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /// Runs the process launcher contract through the privileged starter.
 @Needs(Needs.Thing.ROOT)
@@ -134,6 +140,30 @@ class StarterLauncherTest extends ProcessContract {
             for (int i = 0; i < 3; i++)
                 assertThat(connection.exchange(open, ask)).isInstanceOf(StarterMessages.Response.Measured.class);
         }
+    }
+
+    @Test
+    void a_client_that_gives_up_causes_no_warning() throws Exception {
+        var ask = new StarterMessages.Request.Measure(SessionLeader.of(launch(shell("sleep 60"))));
+        Logger logger = (Logger) LoggerFactory.getLogger(Starter.class);
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        logger.addAppender(logged);
+        Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+        try (StarterConnection connection = new StarterConnection(socket())) {
+            connection.connect().close();
+            try (SocketChannel beforeResponse = connection.connect();
+                    SocketChannel duringResponse = connection.connect()) {
+                StarterWire.writeRequest(duringResponse, ask);
+                duringResponse.read(ByteBuffer.allocate(1));
+                StarterWire.writeRequest(beforeResponse, ask);
+            }
+            for (Thread thread : Thread.getAllStackTraces().keySet())
+                if (thread.getName().equals("starter-ask") && !earlier.contains(thread)) thread.join(60_000);
+        } finally {
+            logger.detachAppender(logged);
+        }
+        assertThat(logged.list).noneMatch(event -> event.getLevel().equals(Level.WARN));
     }
 
     /// The hung home directories outnumber the machine's processors.
