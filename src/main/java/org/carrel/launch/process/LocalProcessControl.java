@@ -134,16 +134,14 @@ final class LocalProcessControl implements ProcessControl {
             ports.ifPresent(PrivatePorts::update);
             Cgroups.Enrollment enrollment = cgroups.create(job.id(), job.limits(), home);
             try {
-                List<String> named = apart && !hasSystemEntry(account, home)
-                        ? names.prepare(sessionDirectory, account.withHome(home))
-                        : List.of();
+                List<String> mounts = apart ? mountPrefix(job, sessionDirectory, account, home) : List.of();
                 Optional<PamSession> pam = pamSession(account.withHome(home));
                 return new Spawn(
                                 job,
                                 sessionDirectory,
                                 account.withHome(home),
                                 apart,
-                                named,
+                                mounts,
                                 pam,
                                 enrollment,
                                 groupDirectories.gidsOf(job.folders()))
@@ -179,6 +177,13 @@ final class LocalProcessControl implements ProcessControl {
     @Override
     public long measureFolder(GroupFolder folder) throws IOException, InterruptedException {
         return groupDirectories.measure(folder);
+    }
+
+    private List<String> mountPrefix(ProcessSpec job, SessionDirectory session, Account account, Path home)
+            throws IOException, InterruptedException {
+        TmpfsMounts mounts = new TmpfsMounts(job, session, account.withHome(home));
+        if (!hasSystemEntry(account, home)) return mounts.inside(names.prepare(session, account.withHome(home)));
+        return mounts.isNeeded() ? mounts.inside(names.namespace()) : List.of();
     }
 
     private Optional<PamSession> pamSession(Account account) throws LaunchException {

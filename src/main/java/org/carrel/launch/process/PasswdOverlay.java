@@ -81,6 +81,11 @@ final class PasswdOverlay {
         return prefix;
     }
 
+    /// Returns a command prefix that only creates a mount namespace, or an empty list if the machine allows no mounts.
+    List<String> namespace() throws IOException, InterruptedException {
+        return canMount() ? NAMESPACE : List.of();
+    }
+
     /// Restores the session's bind mounts if they were removed.
     void remount(long leader, SessionDirectory session) throws IOException, InterruptedException {
         Optional<String> hostNamespace = Proc.link(ProcessHandle.current().pid(), "ns/mnt");

@@ -32,14 +32,6 @@ final class Shim {
             exec "$@"
             """.formatted(STARTED);
 
-    /// A script that gives a session its own `/dev/shm`, and executes the command. Files in the machine's
-    /// `/dev/shm` would outlive a kill, and keep using memory that is guaranteed to other sessions.
-    static final String SHARED_MEMORY_SCRIPT = """
-            options=$(findmnt --noheadings --first-only --output VFS-OPTIONS /dev/shm 2>/dev/null)
-            mount -t tmpfs -o "${options:-rw},nosuid,nodev" shm /dev/shm 2>/dev/null
-            exec "$@"
-            """;
-
     /// A script that executes a command in the environment of a personal system account's login shell. The
     /// arguments are the shell and the command.
     ///

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.MemoryRules;
 import org.carrel.launch.PortRelay;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Carrel reads the chain's standard error until the last shell (`Shim`) writes a ready line. That line proves success
 /// without relying on timing. If an earlier step fails, Carrel reports that step's own error message.
 /// @param account the account that runs the process, with its home set to the session's home
-/// @param passwdMountPrefix the command prefix from `PasswdOverlay.prepare`
+/// @param mountPrefix the command prefix from `PasswdOverlay` and `TmpfsMounts`
 /// @param pam the PAM session for a personal system account, if the settings require one
 /// @param folderGids the gids of the session's group folders
 record Spawn(
@@ -37,7 +36,7 @@ record Spawn(
         SessionDirectory sessionDirectory,
         Account account,
         boolean separateUids,
-        List<String> passwdMountPrefix,
+        List<String> mountPrefix,
         Optional<PamSession> pam,
         Cgroups.Enrollment enrollment,
         List<Integer> folderGids) {
@@ -159,8 +158,7 @@ record Spawn(
         List<String> command = new ArrayList<>();
         if (job.ownNetwork())
             command.addAll(List.of("unshare", "-n", "/bin/sh", "-c", PortRelay.LOOPBACK_UP, "carrel-network"));
-        command.addAll(passwdMountPrefix);
-        if (getsOwnSharedMemory()) command.addAll(List.of("/bin/sh", "-c", Shim.SHARED_MEMORY_SCRIPT, "carrel-shm"));
+        command.addAll(mountPrefix);
         if (separateUids) {
             command.addAll(List.of("nice", "-n", NICENESS));
             command.addAll(dropTo(account.uid(), account.gid(), groups()));
@@ -176,19 +174,6 @@ record Spawn(
         command.add(isPersonalAccount() ? sessionDirectory.sockets().toString() : "");
         command.addAll(job.argv());
         return command;
-    }
-
-    /// The mount needs the session's mount namespace, and must not hide the session's own directories.
-    private boolean getsOwnSharedMemory() {
-        return job.limits().isCapped()
-                && job.limits().guaranteedBytes() < Math.max(1, job.limits().memoryBytes())
-                && !passwdMountPrefix.isEmpty()
-                && Stream.of(
-                                sessionDirectory.directory(),
-                                sessionDirectory.sockets(),
-                                account.home(),
-                                Path.of(job.directory()))
-                        .noneMatch(it -> it.startsWith("/dev/shm"));
     }
 
     private String groups() {

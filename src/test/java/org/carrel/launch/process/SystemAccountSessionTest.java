@@ -101,7 +101,19 @@ class SystemAccountSessionTest {
                 .noneMatch(copy -> copy.user().value().contains("folders"));
     }
 
+    @Test
+    void a_capped_session_of_a_system_account_has_its_own_shared_memory() throws Exception {
+        SessionId id = LauncherContract.newId();
+        run(id, ADA, ResourceLimits.NONE.underCap(1L << 30, 0), "stat", "--format=%d", "/dev/shm");
+        Await.until("the device is logged", () -> log(id).endsWith("\n"));
+        assertThat(Long.valueOf(log(id).strip())).isNotEqualTo(Files.getAttribute(Path.of("/dev/shm"), "unix:dev"));
+    }
+
     private Handle run(SessionId id, UserId user, String... command) throws Exception {
+        return run(id, user, ResourceLimits.NONE, command);
+    }
+
+    private Handle run(SessionId id, UserId user, ResourceLimits limits, String... command) throws Exception {
         return launcher.launch(new LaunchSpec(
                 id,
                 user,
@@ -110,7 +122,7 @@ class SystemAccountSessionTest {
                 "",
                 new Endpoint.Unix(directories.socketDirectory(id) + "/s"),
                 Map.of(),
-                ResourceLimits.NONE));
+                limits));
     }
 
     private String log(SessionId id) throws Exception {
