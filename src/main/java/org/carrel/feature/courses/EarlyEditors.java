@@ -40,13 +40,18 @@ record EarlyEditors(Courses courses, AppCatalog catalog, Starts starts, History 
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Logger log = LoggerFactory.getLogger(EarlyEditors.class);
 
+    private record Editor(Course course, SessionKey key) {}
+
     @Override
     public boolean run() throws InterruptedException {
-        for (Course course : courses.store().all())
-            if (imminentMeeting(course).isPresent())
-                for (AppId app : course.apps())
-                    for (Principal student : students(course, app))
-                        startInTurn(course, new SessionKey(student.user(), app, SessionKey.DEFAULT_NAME));
+        RoundRobin<Course, Editor> editors = new RoundRobin<>(this::editorsOf);
+        List<Editor> round;
+        do {
+            round = editors.nextRound(courses.store().all().stream()
+                    .filter(it -> imminentMeeting(it).isPresent())
+                    .toList());
+            for (Editor editor : round) startInTurn(editor.course(), editor.key());
+        } while (!round.isEmpty());
         Instant now = courses.time().instant();
         return courses.store().all().stream()
                 .anyMatch(it -> it.editors() && it.schedule().currentOrNext(now).isPresent());
@@ -60,6 +65,13 @@ record EarlyEditors(Courses courses, AppCatalog catalog, Starts starts, History 
                 .currentOrNext(now)
                 .filter(it -> it.isOpen(now) && now.isBefore(it.from()))
                 .filter(_ -> isLeading.getAsBoolean() && courses.store().all().contains(course));
+    }
+
+    private List<Editor> editorsOf(Course course) {
+        return course.apps().stream()
+                .flatMap(app -> students(course, app).stream()
+                        .map(it -> new Editor(course, new SessionKey(it.user(), app, SessionKey.DEFAULT_NAME))))
+                .toList();
     }
 
     private List<Principal> students(Course course, AppId id) {
