@@ -22,6 +22,7 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.host.CarrelInstallation;
 import org.carrel.server.host.Privileges;
 import org.carrel.server.lifecycle.StartException;
+import org.carrel.server.lifecycle.SuccessorEnvironment;
 import org.carrel.server.lifecycle.TakeOver;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -146,15 +147,7 @@ public final class UpgradeCommand implements Callable<Integer> {
                 .directory(new File(running.directory()))
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("CARREL_") && !isLauncherVariable(name));
-        builder.environment().putAll(running.environment());
+        SuccessorEnvironment.apply(builder.environment(), running.environment(), running.version());
         return builder.start();
-    }
-
-    /// Returns whether an environment variable configures the `carrel` launcher script, as `CARREL_JAVA_HOME` does.
-    /// The upgrade command passes such variables on to the new process, because the new Carrel version selects its
-    /// own JDK.
-    private static boolean isLauncherVariable(String name) {
-        return name.startsWith("CARREL_JAVA") || name.startsWith("CARREL_MAVEN");
     }
 }

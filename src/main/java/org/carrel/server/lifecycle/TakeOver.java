@@ -5,10 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.carrel.base.ProgramVersion;
 import org.carrel.base.Threads;
 import org.carrel.config.Settings;
@@ -42,8 +39,6 @@ public final class TakeOver {
     /// The `--take-over` option of the commands that start Carrel. This class also records the command-line
     /// arguments, so that a later upgrade can start the next process with them.
     public static final class Options {
-        private static final Pattern SETTING = Pattern.compile("CARREL_(?!TOKEN|URL|SESSION).*|XDG_.*|NOTIFY_SOCKET");
-
         @Spec(Spec.Target.MIXEE)
         private @Nullable CommandSpec spec;
 
@@ -76,8 +71,6 @@ public final class TakeOver {
         /// Returns the details that a successor needs in order to replace this process, such as the arguments
         /// and the environment.
         public Me describeProcess() throws IOException {
-            Map<String, String> settings = new TreeMap<>(System.getenv());
-            settings.keySet().removeIf(name -> !SETTING.matcher(name).matches());
             return new Me(
                     ProcessHandle.current().pid(),
                     Privileges.isRoot() ? 0 : Privileges.uid(),
@@ -87,7 +80,7 @@ public final class TakeOver {
                                     ? List.of()
                                     : spec.root().commandLine().getParseResult().originalArgs()),
                     Path.of("").toAbsolutePath().toString(),
-                    settings);
+                    SuccessorEnvironment.settingsIn(System.getenv()));
         }
 
         /// Returns the arguments without `--take-over` and without passwords, which the next process does not

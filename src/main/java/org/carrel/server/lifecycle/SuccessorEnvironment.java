@@ -1,0 +1,37 @@
+package org.carrel.server.lifecycle;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// Decides which environment variables the new process of a hot restart gets.
+public final class SuccessorEnvironment {
+    /// Leaves out the variables of clients and of sessions, such as `CARREL_TOKEN_FILE`.
+    private static final Pattern SETTING =
+            Pattern.compile("CARREL_(?!(TOKEN|URL|SESSION)(_|$)).*|XDG_.*|NOTIFY_SOCKET");
+
+    private static final Pattern UP_TO_0_10 = Pattern.compile("0\\.(\\d|10)\\.");
+
+    private SuccessorEnvironment() {}
+
+    /// Returns the variables that a running process reports to `carrel upgrade`.
+    static Map<String, String> settingsIn(Map<String, String> environment) {
+        Map<String, String> settings = new TreeMap<>(environment);
+        settings.keySet().removeIf(name -> !SETTING.matcher(name).matches());
+        return settings;
+    }
+
+    /// Replaces the settings in the upgrade command's environment with those of the running process.
+    public static void apply(Map<String, String> environment, Map<String, String> reported, String runningVersion) {
+        environment.keySet().removeIf(name -> name.startsWith("CARREL_") && !isKept(name, runningVersion));
+        environment.putAll(reported);
+    }
+
+    private static boolean isKept(String name, String runningVersion) {
+        // The new version's launcher script selects its own JDK.
+        if (name.startsWith("CARREL_JAVA") || name.startsWith("CARREL_MAVEN")) return true;
+        // Older versions do not report these settings, but a reload of the service has the service's variables.
+        return name.startsWith("CARREL_SESSIONS_")
+                && UP_TO_0_10.matcher(runningVersion).lookingAt();
+    }
+}
