@@ -149,6 +149,8 @@ final class LocalCgroupWriter implements CgroupWriter {
         try {
             int status = shell.waitFor(SCRIPT_TIMEOUT) ? shell.exitValue() : -1;
             if (status == 0 || status == INCOMPLETE || status == TIMED_OUT) return status != TIMED_OUT;
+            // A kill can end the whole session, whose cgroup then disappears before the script has restored the limit.
+            if (cgroup.pids().isEmpty()) return true;
             throw new IOException("could not change the cgroup " + cgroup.directory() + " (status " + status + ")");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
