@@ -35,18 +35,18 @@ class ArchitectureTest {
         base: domain
         auth/identity: domain base
         config/catalog: domain
-        web/api: domain base
+        api: domain base
         cluster/view: domain base
-        session: domain base auth/identity web/api cluster/view
-        cluster: SHARED
+        session: domain base auth/identity api cluster/view cluster
+        cluster: domain base api cluster/view
         cluster/store: domain base
         cluster/trust: domain base cluster/store
         config: SHARED cluster/trust
         auth: SHARED cluster/store config
-        cluster/membership: SHARED config
-        cluster/transport: SHARED cluster/trust
-        cluster/legacy: SHARED cluster/store cluster/trust auth
-        cluster/rpc: SHARED cluster/store cluster/trust cluster/transport cluster/legacy
+        peer/membership: SHARED config
+        peer/transport: SHARED cluster/trust
+        peer/legacy: SHARED cluster/store cluster/trust auth
+        peer/rpc: SHARED cluster/store cluster/trust peer/transport peer/legacy
         launch: SHARED
         launch/process: SHARED launch launch/inside
         launch/docker: SHARED launch
@@ -56,13 +56,13 @@ class ArchitectureTest {
         session/agent: SHARED config launch session/kind
         session/history: SHARED
         session/placement: SHARED cluster/store
-        gateway: SHARED auth cluster/trust cluster/transport
+        gateway: SHARED auth cluster/trust peer/transport
         web/rest: SHARED auth cluster/store
         web/page: SHARED auth cluster/store web/rest
-        cli: domain base web/api
+        cli: domain base api
         cli/conversion: domain base auth cli
         """.replace(
-                    "SHARED", "domain base auth/identity config/catalog web/api cluster/view session cluster")
+                    "SHARED", "domain base auth/identity config/catalog api cluster/view session cluster")
             .lines()
             .map(line -> List.of(line.split(":? |:")))
             .collect(Collectors.toMap(List::getFirst, Function.identity()));
@@ -111,13 +111,21 @@ class ArchitectureTest {
     }
 
     @Test
-    void the_top_level_packages_are_those_of_the_architecture_page() throws IOException {
-        assertThat(classes().stream()
-                        .map(model -> topLevelPackageOf(model.thisClass().asInternalName()))
-                        .distinct())
-                .containsExactlyInAnyOrder(
-                        "auth base cli cluster config domain feature gateway launch main server session tools web"
-                                .split(" "));
+    void top_level_packages_depend_on_each_other_in_one_direction() throws IOException {
+        assertThat(findCycles(topLevelDependencies())).isEmpty();
+    }
+
+    @Test
+    void the_diagram_has_a_path_for_every_dependency_and_no_other_arrows() throws IOException {
+        Map<String, Set<String>> arrows = arrowsOfDiagram();
+        Map<String, Set<String>> uses = topLevelDependencies();
+        assertThat(arrows.keySet()).isEqualTo(uses.keySet());
+        uses.forEach((from, used) -> {
+            assertThat(arrows.get(from)).as("the arrows from %s", from).isSubsetOf(used);
+            assertThat(used)
+                    .as("what %s uses", from)
+                    .isSubsetOf(reachable(arrows, from).distinct().toList());
+        });
     }
 
     @Test
@@ -227,6 +235,37 @@ class ArchitectureTest {
                 if (used.equals("java/io/ObjectInputStream") || used.equals("java/io/ObjectOutputStream"))
                     found.add(model.thisClass().asInternalName());
         assertThat(found).isEmpty();
+    }
+
+    private static Map<String, Set<String>> topLevelDependencies() throws IOException {
+        Map<String, Set<String>> uses = new TreeMap<>();
+        for (ClassModel model : classes()) {
+            String own = topLevelPackageOf(model.thisClass().asInternalName());
+            Set<String> used = uses.computeIfAbsent(own, _ -> new TreeSet<>());
+            usedTypes(model).forEach(type -> used.add(topLevelPackageOf(type)));
+            used.removeAll(List.of(own, ""));
+        }
+        return uses;
+    }
+
+    /// Reads Mermaid lines such as `a & b --> c --> d`.
+    private static Map<String, Set<String>> arrowsOfDiagram() throws IOException {
+        Map<String, Set<String>> arrows = new TreeMap<>();
+        for (String line : Files.readAllLines(Path.of("ARCHITECTURE.md"))) {
+            if (!line.contains(" --> ")) continue;
+            List<String> targets = List.of();
+            for (String step : List.of(line.strip().split(" --> ")).reversed()) {
+                List<String> names = List.of(step.split(" & "));
+                for (String name : names)
+                    arrows.computeIfAbsent(name, _ -> new TreeSet<>()).addAll(targets);
+                targets = names;
+            }
+        }
+        return arrows;
+    }
+
+    private static Stream<String> reachable(Map<String, Set<String>> arrows, String from) {
+        return arrows.get(from).stream().flatMap(to -> Stream.concat(Stream.of(to), reachable(arrows, to)));
     }
 
     /// Finds dependency cycles by repeatedly removing the entries that have no dependencies or no dependents.

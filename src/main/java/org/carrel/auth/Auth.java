@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.auth.RequestAuthenticator.VerifiedSignIn;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.HandOverCodes;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.http.Header;
@@ -17,7 +18,6 @@ import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.session.access.HandOverCodes;
 
 /// Creates and provides the components that authenticate requests. The signing key is stored in the file `key` in the
 /// node's authentication directory. Tokens and sign-outs are kept in the replicated store.

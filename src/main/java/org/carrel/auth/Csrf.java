@@ -3,10 +3,10 @@ package org.carrel.auth;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.http.RequestHead;
-import org.carrel.web.api.ApiProtocol;
 
 /// Protects against cross-site request forgery, in which another site's page makes the browser send a request with the
 /// user's cookie. Only requests that are authenticated by a cookie need this protection.

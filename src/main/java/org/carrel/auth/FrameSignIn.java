@@ -3,12 +3,12 @@ package org.carrel.auth;
 import java.io.IOException;
 import java.util.Optional;
 import org.carrel.auth.FrameCookie.Framed;
+import org.carrel.auth.identity.HandOverCodes;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
-import org.carrel.session.access.HandOverCodes;
 
 /// Extends a portal sign-in to a frame on another site, where browsers do not send the portal cookie (docs/adr/0052).
 /// The frame uses the same sign-in, so ending the sign-in at the portal also ends it in the frame.

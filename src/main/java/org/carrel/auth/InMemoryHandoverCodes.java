@@ -6,8 +6,8 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.auth.identity.HandOverCodes;
 import org.carrel.domain.session.SessionId;
-import org.carrel.session.access.HandOverCodes;
 
 /// Stores the handover codes for this node's sessions. The codes exist only in memory and are lost when Carrel
 /// restarts. When the store is full, the oldest code is dropped.

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.auth.AuthCookies.Found;
+import org.carrel.auth.identity.HandOverCodes;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
-import org.carrel.session.access.HandOverCodes;
 
 /// Extends a browser's portal sign-in to the web origin of a session or service. The design follows PKCE (RFC 7636):
 ///

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.api.TokenAnswer;
+import org.carrel.api.TokenInfo;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
@@ -23,8 +25,6 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.TokenAnswer;
-import org.carrel.web.api.TokenInfo;
 
 /// Creates, verifies and revokes bearer tokens, which consist of `carrel_` and 256 random bits. Only their SHA-256
 /// digests are stored, so reading the store reveals no token. A token belongs to one account, and is never transferred

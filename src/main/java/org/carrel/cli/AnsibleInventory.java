@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.carrel.api.NodeInfo;
 import org.carrel.base.json.Json;
-import org.carrel.web.api.NodeInfo;
 
 /// An Ansible inventory of the cluster's nodes. The group `carrel` contains all nodes, and groups such as `carrel_up`
 /// contain the nodes in one state. Sources: Ansible, "Developing dynamic inventory" and "Organizing host and group

@@ -1,7 +1,7 @@
 package org.carrel.cli;
 
 import java.io.IOException;
-import org.carrel.web.api.ApiClient;
+import org.carrel.api.ApiClient;
 import picocli.CommandLine.Mixin;
 
 /// The base class of the commands that call the REST API of a running server.

@@ -3,10 +3,10 @@ package org.carrel.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.AppInfo;
-import org.carrel.web.api.ChoiceInfo;
-import org.carrel.web.api.ChoiceInfo.OptionInfo;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.AppInfo;
+import org.carrel.api.ChoiceInfo;
+import org.carrel.api.ChoiceInfo.OptionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -6,14 +6,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.Me;
+import org.carrel.api.TokenAnswer;
+import org.carrel.api.TokenRequest;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.http.client.ServerAddress;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.Me;
-import org.carrel.web.api.TokenAnswer;
-import org.carrel.web.api.TokenRequest;
 
 /// Obtains a token for a user who has no password in Carrel. The user approves the token in a browser, much as in the
 /// device authorization grant (RFC 8628).

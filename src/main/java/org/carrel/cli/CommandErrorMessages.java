@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
-import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiProtocol;
+import org.carrel.api.ApiException;
+import org.carrel.api.ApiProtocol;
 
 /// Converts the exception that ended a command into a message that says what failed and what to do.
 public final class CommandErrorMessages {

@@ -2,8 +2,8 @@ package org.carrel.cli;
 
 import java.io.IOException;
 import java.util.Map;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.NodeInfo;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.NodeInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

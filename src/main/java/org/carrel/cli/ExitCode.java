@@ -5,7 +5,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.carrel.web.api.ApiException;
+import org.carrel.api.ApiException;
 
 /// The exit codes of all commands. Scripts can rely on these values.
 public enum ExitCode {

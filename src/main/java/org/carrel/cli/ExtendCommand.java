@@ -2,9 +2,9 @@ package org.carrel.cli;
 
 import java.io.IOException;
 import java.util.Map;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.SessionInfo;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.SessionInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -2,11 +2,11 @@ package org.carrel.cli;
 
 import java.io.IOException;
 import java.util.List;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.ForgetRequest;
-import org.carrel.web.api.NodeInfo;
-import org.carrel.web.api.ShutOutInfo;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.ForgetRequest;
+import org.carrel.api.NodeInfo;
+import org.carrel.api.ShutOutInfo;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

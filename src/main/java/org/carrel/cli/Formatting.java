@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.carrel.api.HomeReplicaInfo;
+import org.carrel.api.QueueInfo;
 import org.carrel.domain.DurationFormat;
-import org.carrel.web.api.HomeReplicaInfo;
-import org.carrel.web.api.QueueInfo;
 
 /// Formats tables, times, sizes and colors for the terminal. Control characters in text from a server are replaced, so
 /// that the text cannot inject terminal escape sequences.

@@ -3,9 +3,9 @@ package org.carrel.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.InvitationAnswer;
-import org.carrel.web.api.InvitationRequest;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.InvitationAnswer;
+import org.carrel.api.InvitationRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

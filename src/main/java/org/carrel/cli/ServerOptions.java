@@ -9,13 +9,13 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.Me;
 import org.carrel.base.file.CaFile;
 import org.carrel.base.file.TextFile;
 import org.carrel.base.http.client.ServerAddress;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.Me;
 import picocli.CommandLine.Option;
 
 /// The options shared by all commands that connect to a server.

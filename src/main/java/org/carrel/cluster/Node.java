@@ -3,7 +3,6 @@ package org.carrel.cluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.auth.identity.FileUsers;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.audit.AuditQuery;
 import org.carrel.domain.app.AppId;
@@ -18,9 +17,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.session.ServiceStatus;
-import org.carrel.session.WrittenFiles;
-import org.carrel.session.sharing.SharingAnswer;
 
 /// The operations of one node, which work the same whether the node is local or remote. A call may block for several
 /// seconds, and throws `IOException` if the node does not respond.

@@ -15,8 +15,8 @@ import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTree.Text;
 import org.carrel.base.yaml.SettingsTrees;
 import org.carrel.base.yaml.SourcePosition;
-/// One reading of this node's own settings file, from which the shared settings can be extracted.
 
+/// One reading of this node's own settings file, from which the shared settings can be extracted.
 final class OwnSettings {
     private static final int MAX_FILE_BYTES = 1 << 20;
     /// The settings that name an app's code, which is copied only as part of the apps directory.

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTrees;
+
 /// One version of the cluster's settings and apps, as this node has received it.
 /// @param id distinguishes revisions that have the same number
 /// @param settings the settings for this node's role
 /// @param appsDirectory the absolute path of the unpacked apps. Its entries may be links, so that an unchanged app
 ///     keeps its path in the next revision
-
 public record Revision(long number, String id, SharedSettings settings, String appsDirectory) {
 
     /// Combines this revision with the local settings in a node's own file. Local keys in the revision are ignored.

@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTree.Text;
+
 /// Assigns a [SettingScope] to every key of one settings tree. A rule covers a dotted path and everything below it, and
 /// the longest matching rule wins.
-
 final class SettingScopes {
     private static final List<String> LOCAL = List.of(
             "defaults",

@@ -22,10 +22,10 @@ import org.carrel.base.yaml.SettingsTrees;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.base.yaml.YamlTreeParser;
 import org.carrel.domain.Require;
+
 /// The settings of a revision for one role, with the files that they name. The content may be secret.
 /// @param yaml the settings, in which paths start with `FILE_PREFIX` or `APPS_PREFIX` if they differ between nodes
 /// @param files the content of each file in Base64. A file is named after its setting, and an app's logo keeps its name
-
 public record SharedSettings(String yaml, SortedMap<String, String> files) {
     public static final int MAX_BYTES = 8 << 20;
     public static final String FILE_PREFIX = "carrel-file:";

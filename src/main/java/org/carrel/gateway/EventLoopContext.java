@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.http.RequestId;
-import org.carrel.cluster.transport.RemoteConnections;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.ByteArrayBuilder;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.RawResponse;
+import org.carrel.peer.transport.RemoteConnections;
 
 /// The clock, buffers and request ID generator that the requests on one event loop share. Only that event loop uses
 /// them, so request handling needs no locks.

@@ -2,9 +2,9 @@ package org.carrel.gateway;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import org.carrel.cluster.transport.StreamSocketAdapter;
 import org.carrel.gateway.restart.HandoverMessage.Talk;
 import org.carrel.gateway.tls.ListenerTls;
+import org.carrel.peer.transport.StreamSocketAdapter;
 import org.jspecify.annotations.Nullable;
 
 /// Relays bytes between a client and a session after an upgrade to a protocol other than WebSocket. The relay supports

@@ -33,8 +33,8 @@ import java.time.Duration;
 import java.util.Optional;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
-import org.carrel.cluster.transport.PersistentEpollHandler;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.peer.transport.PersistentEpollHandler;
 import org.carrel.session.access.SocketOwner;
 
 /// The socket implementation: native epoll if it is available, otherwise the JDK's NIO.

@@ -5,14 +5,14 @@ import java.util.Optional;
 import org.carrel.auth.identity.Caller;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.base.http.Answer;
-import org.carrel.cluster.transport.FrontTunnels;
-import org.carrel.cluster.transport.WebSocketUpgradeResponse;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.route.Origin;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.ReceivedHead;
+import org.carrel.peer.transport.FrontTunnels;
+import org.carrel.peer.transport.WebSocketUpgradeResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

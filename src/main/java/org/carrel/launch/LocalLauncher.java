@@ -11,8 +11,8 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
-/// A launcher whose sessions' files are on this machine, under the same paths for the app and for Carrel.
 
+/// A launcher whose sessions' files are on this machine, under the same paths for the app and for Carrel.
 public interface LocalLauncher extends Launcher, StartupFiles {
     /// The name of the startup file that makes a session run in a working copy of the app's files.
     String WORKING_COPY_SCRIPT = "copy.pl";

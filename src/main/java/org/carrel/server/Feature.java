@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.cli.Subcommand;
-import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.config.catalog.FrameworkLauncher;
+import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.server.host.ServiceAccount;
 
 /// An optional part of Carrel, such as courses or pools. Each feature is one folder in `org.carrel.feature` and one

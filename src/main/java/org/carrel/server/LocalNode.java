@@ -8,11 +8,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.carrel.auth.identity.FileUsers;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.audit.AuditQuery;
+import org.carrel.cluster.FileUsers;
 import org.carrel.cluster.Node;
-import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.cluster.ServiceStatus;
+import org.carrel.cluster.SharingAnswer;
+import org.carrel.cluster.WrittenFiles;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.node.Metadata;
@@ -27,10 +29,8 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.Directories;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.session.ServiceStatus;
-import org.carrel.session.WrittenFiles;
+import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.session.agent.Agent;
-import org.carrel.session.sharing.SharingAnswer;
 
 /// Implements [Node] for this node. It serves both local callers (the portal and session placement) and calls from
 /// other nodes.

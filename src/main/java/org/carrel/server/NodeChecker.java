@@ -2,13 +2,13 @@ package org.carrel.server;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.carrel.api.NodeCheck;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.Settings;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.config.catalog.FrameworkLauncher;
-import org.carrel.web.api.NodeCheck;
-/// Checks this node on behalf of local commands. They run as root, which never reads the cluster's shared settings.
 
+/// Checks this node on behalf of local commands. They run as root, which never reads the cluster's shared settings.
 record NodeChecker(AppServices apps) {
     NodeCheck check() {
         Settings settings = apps.configured.settings();

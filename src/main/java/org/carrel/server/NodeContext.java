@@ -9,7 +9,6 @@ import org.carrel.base.audit.AuditLog;
 import org.carrel.base.mail.MailQueue;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.mail.Mailer;
-import org.carrel.cluster.legacy.LegacyBridge;
 import org.carrel.cluster.store.Conflicts;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
@@ -17,6 +16,7 @@ import org.carrel.cluster.trust.NodeIdentity;
 import org.carrel.config.Configuration;
 import org.carrel.config.NodeRevisions;
 import org.carrel.config.Settings;
+import org.carrel.peer.legacy.LegacyBridge;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.session.agent.SteadyClock;
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.http.Feed;
+import org.carrel.cluster.SharingAnswer;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -11,7 +12,6 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.session.sharing.SharingAnswer;
 
 /// The operations on existing sessions, whether they run on this node or on another.
 public interface Sessions {

@@ -21,9 +21,9 @@ import org.carrel.base.json.Json;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.Subcommand;
-import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.main.Features;
 import org.carrel.main.Main;
+import org.carrel.peer.rpc.NodeCall;
 import org.carrel.support.FullProtocol;
 import org.carrel.web.rest.ApiServer;
 
@@ -32,10 +32,10 @@ import org.carrel.web.rest.ApiServer;
 final class EntryPoints {
     private static final String POOL_MESSAGES = "org.carrel.feature.pools.service.PoolMessages";
     private static final String POOL_RESPONSE = POOL_MESSAGES + "$Response";
-    private static final String JOIN_REQUEST = "org.carrel.cluster.transport.JoinMessages$Join";
-    private static final String JOIN_RESPONSE = "org.carrel.cluster.transport.JoinMessages$Joined";
-    private static final String STREAM_HEADER = "org.carrel.cluster.transport.SessionStreamHeader$HeaderJson";
-    private static final String GOSSIP = "org.carrel.cluster.membership.NodeGossip";
+    private static final String JOIN_REQUEST = "org.carrel.peer.transport.JoinMessages$Join";
+    private static final String JOIN_RESPONSE = "org.carrel.peer.transport.JoinMessages$Joined";
+    private static final String STREAM_HEADER = "org.carrel.peer.transport.SessionStreamHeader$HeaderJson";
+    private static final String GOSSIP = "org.carrel.peer.membership.NodeGossip";
     /// Maps the name of each gossip key constant to the name of the record type in that entry.
     private static final Map<String, String> GOSSIP_ENTRIES =
             Map.of("ABOUT", "About", "LOAD", "Load", "SESSIONS", "LiveSessions", "GUESTS", "GuestList");

@@ -13,18 +13,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.carrel.api.ApiProtocol;
 import org.carrel.feature.acme.api.CertificateInfo;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Pebble;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 /// The scenario `certificate-renewal`: three gateways and pebble, which sends every HTTP challenge to n1. The node n2
 /// uses the JDK's TLS implementation, and the others use BoringSSL.
-
 @Needs({Needs.Thing.ROOT, Needs.Thing.PEBBLE, Needs.Thing.R, Needs.Thing.CHROMIUM})
 @LongScenario("certificate-renewal")
 class CertificateRenewalTest {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import org.carrel.api.ApiProtocol;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

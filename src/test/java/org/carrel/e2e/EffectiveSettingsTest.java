@@ -7,15 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
+import org.carrel.api.ApiProtocol;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.PemFiles;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-/// Follows a node that was started as root from its own files to revisions. The steps build on each other.
 
+/// Follows a node that was started as root from its own files to revisions. The steps build on each other.
 @LongScenario("effective-settings")
 @Needs({Needs.Thing.NAMESPACES, Needs.Thing.PERL})
 class EffectiveSettingsTest {

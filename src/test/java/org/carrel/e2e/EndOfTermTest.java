@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.json.Json;
@@ -26,7 +27,6 @@ import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

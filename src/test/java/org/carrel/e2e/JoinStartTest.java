@@ -11,10 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import org.carrel.cluster.membership.MemberProcesses;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.e2e.RunningCarrel.CommandResult;
+import org.carrel.peer.membership.MemberProcesses;
 import org.carrel.server.command.TemporaryService;
 import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-/// Tests `carrel join --start` with the init script. The scenario `setup` covers systemd and HTTPS.
 
+/// Tests `carrel join --start` with the init script. The scenario `setup` covers systemd and HTTPS.
 @Tag("slow")
 @LongScenario("join-start")
 @Needs(Needs.Thing.ROOT)

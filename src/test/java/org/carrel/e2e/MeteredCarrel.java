@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.carrel.cluster.rpc.SimulatedNeighbours;
 import org.carrel.main.MeteredMain;
+import org.carrel.peer.rpc.SimulatedNeighbours;
 import org.carrel.support.FreePort;
 import org.carrel.support.ProgramJar;
 

@@ -16,17 +16,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
+import org.carrel.api.ApiClient;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.feature.publishing.details.DetailsFixture;
 import org.carrel.feature.publishing.web.PublishedInfo;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.web.api.ApiClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-/// Publishes an app, an API and a report through one node, and opens their pages on another node.
 
+/// Publishes an app, an API and a report through one node, and opens their pages on another node.
 @LongScenario("owner-page")
 @Needs({Needs.Thing.R, Needs.Thing.CHROMIUM})
 class OwnerPageTest {

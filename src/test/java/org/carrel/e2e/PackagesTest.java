@@ -28,9 +28,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 /// The scenario `packages`: personal packages and environments on three nodes, with real R, pip and Jupyter. With
 /// `-Dcarrel.pictures=DIRECTORY`, the test saves screenshots.
-
 @Needs({Needs.Thing.ROOT, Needs.Thing.R, Needs.Thing.JUPYTER, Needs.Thing.CHROMIUM})
 @LongScenario("packages")
 class PackagesTest {

@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.RevisionStatus;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.PrivateDirectory;
@@ -26,8 +28,6 @@ import org.carrel.support.FreePort;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.RevisionStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 

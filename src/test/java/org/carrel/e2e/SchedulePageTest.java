@@ -19,8 +19,8 @@ import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-/// Schedules and runs a real report, on the owner's page and with commands.
 
+/// Schedules and runs a real report, on the owner's page and with commands.
 @LongScenario("schedule-page")
 @Needs({Needs.Thing.R, Needs.Thing.CHROMIUM})
 class SchedulePageTest {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.carrel.api.ApiProtocol;
 import org.carrel.compatibility.InterfaceFacts;
 import org.carrel.compatibility.RecordedRelease;
 import org.carrel.compatibility.TableFacts;
@@ -14,7 +15,6 @@ import org.carrel.support.Needs.Thing;
 import org.carrel.support.TestRequest;
 import org.carrel.support.tier.DefaultTier;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.Test;
 

@@ -14,9 +14,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.carrel.cluster.membership.VirtualLan;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
+import org.carrel.peer.membership.VirtualLan;
 import org.carrel.support.Await;
 
 /// Runs a cluster of the nodes `n1`, `n2` and `n3`, each in its own network namespace. The apps are "stub", "desk",

@@ -15,9 +15,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.carrel.base.Threads;
 import org.carrel.base.file.CaFile;
+
 /// Keeps requesting the sign-in page from gateways on loopback. Each request makes a full TLS handshake, and verifies
 /// the certificate's chain, validity and name.
-
 final class VerifiedRequests implements AutoCloseable {
     final List<String> failures = new CopyOnWriteArrayList<>();
     final AtomicInteger successes = new AtomicInteger();

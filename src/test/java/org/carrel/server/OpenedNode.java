@@ -7,8 +7,8 @@ import org.carrel.base.Closer;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsFixture;
 import org.carrel.main.Features;
-/// Opens a node's features without starting them. The node has no listener and contacts no server.
 
+/// Opens a node's features without starting them. The node has no listener and contacts no server.
 public final class OpenedNode {
     private OpenedNode() {}
 

@@ -26,14 +26,14 @@ import org.carrel.auth.registry.RemoteUserNames;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.auth.registry.UserService;
 import org.carrel.base.audit.Audit;
-import org.carrel.cluster.legacy.LegacyCredentials;
-import org.carrel.cluster.legacy.LegacyUsers;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.UserInvitations;
+import org.carrel.peer.legacy.LegacyCredentials;
+import org.carrel.peer.legacy.LegacyUsers;
 
 /// The users, tokens and sign-ins of one gateway, stored on an in-memory disk. All instances accept each other's
 /// cookies.

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.RequestId;
+import org.carrel.cluster.SharingAnswer;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Sample;
@@ -61,7 +62,6 @@ import org.carrel.session.Sessions;
 import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
 import org.carrel.session.UserChoices;
-import org.carrel.session.sharing.SharingAnswer;
 import org.jspecify.annotations.Nullable;
 
 /// An in-memory node that implements the contracts of `Sessions`, `Views` and `AppCatalog` without launching processes.

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.auth.identity.FileUsers;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.audit.AuditQuery;
+import org.carrel.cluster.FileUsers;
 import org.carrel.cluster.Node;
+import org.carrel.cluster.ServiceStatus;
+import org.carrel.cluster.SharingAnswer;
+import org.carrel.cluster.WrittenFiles;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.ClockReading;
 import org.carrel.domain.node.Metadata;
@@ -32,9 +35,6 @@ import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
 import org.carrel.feature.usage.model.MachineUsageRecords;
-import org.carrel.session.ServiceStatus;
-import org.carrel.session.WrittenFiles;
-import org.carrel.session.sharing.SharingAnswer;
 
 /// A node whose methods all fail as if the node were unreachable. A test overrides the methods that it needs.
 public class FakeNode implements Node, NodeLedger, NodeConnections {

@@ -1,7 +1,7 @@
 package org.carrel.support;
 
-import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.main.Features;
+import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.server.health.SettingsMismatchAlerts;
 import org.carrel.server.users.GatewayUsers;
 

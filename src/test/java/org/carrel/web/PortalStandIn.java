@@ -19,14 +19,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.HistoryInfo;
+import org.carrel.api.ProgressInfo;
+import org.carrel.api.SessionInfo;
 import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
 import org.carrel.feature.pools.web.MachineInfo;
 import org.carrel.feature.pools.web.PoolsInfo;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.HistoryInfo;
-import org.carrel.web.api.ProgressInfo;
-import org.carrel.web.api.SessionInfo;
 
 /// A fake portal that serves the real web files with the production Content-Security-Policy and sample data. Events are
 /// sent only when a test emits them. Use `main` to view the pages manually.

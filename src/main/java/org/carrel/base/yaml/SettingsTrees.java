@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.carrel.base.json.Json;
 import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTree.Text;
+
 /// Rewrites and prints whole settings trees. Each operation limits its work, because YAML aliases can expand
 /// exponentially, and throws an `IllegalArgumentException` at the limit.
-
 public final class SettingsTrees {
     private static final int MAX_VALUES = 100_000;
     private static final int MAX_DEPTH = 32;

@@ -12,11 +12,11 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.function.BinaryOperator;
 import org.carrel.cluster.store.RecordType;
+
 /// The replicated record of the key that identifies the cluster's account at one authority. If two gateways each create
 /// a key, the older key wins, because an external account may allow only one registration.
 /// @param privateKey the key in PKCS #8 and Base64
 /// @param publicKey the key in X.509 and Base64
-
 record AccountKey(Instant createdAt, String privateKey, String publicKey) {
     private static final int MAX_RECORDS = 200;
     static final RecordType<AccountKey> TYPE = RecordType.of(

@@ -6,17 +6,17 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Set;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.acme.api.CertificateInfo;
-import org.carrel.web.api.ApiClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-/// Implements `carrel certificate`, which shows and renews the automatic certificate.
 
+/// Implements `carrel certificate`, which shows and renews the automatic certificate.
 @Command(
         name = "certificate",
         description = {"Show or renew the automatic HTTPS certificate.", "The exit code is 1 if the last order failed."

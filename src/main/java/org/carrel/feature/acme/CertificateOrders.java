@@ -14,8 +14,8 @@ import org.carrel.cluster.trust.ServerKey;
 import org.carrel.domain.machine.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-/// Runs one order on this gateway: claims it, calls the authority, and stores the certificate or the failure.
 
+/// Runs one order on this gateway: claims it, calls the authority, and stores the certificate or the failure.
 record CertificateOrders(
         CertificateStore store, CertificateAuthority authority, NodeName node, Audit audit, InstantSource time) {
     private static final Logger log = LoggerFactory.getLogger(CertificateOrders.class);

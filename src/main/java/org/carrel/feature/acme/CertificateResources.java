@@ -10,8 +10,8 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.acme.api.CertificateInfo;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
-/// Provides the REST endpoints that show and renew the automatic certificate.
 
+/// Provides the REST endpoints that show and renew the automatic certificate.
 final class CertificateResources {
     private final Optional<RenewalScheduler> scheduler;
     private final Runnable checkNow;

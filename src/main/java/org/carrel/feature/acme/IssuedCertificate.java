@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.function.BinaryOperator;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.trust.ServerKey;
+
 /// The replicated record of a certificate and its private key, stored under the ID of its [CertificateSpec].
 /// @param generation one more than that of the replaced certificate. It breaks ties, because some authorities start
 ///     every certificate at midnight
 /// @param key the private key in PKCS #8 and Base64
 /// @param chain the certificates in DER and Base64, starting with the server's own
-
 record IssuedCertificate(
         List<String> names,
         String serial,

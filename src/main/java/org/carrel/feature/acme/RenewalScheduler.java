@@ -7,9 +7,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.carrel.cluster.membership.Gateways;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.acme.api.CertificateInfo;
+import org.carrel.peer.membership.Gateways;
 
 /// Decides when this gateway orders a certificate (ADR 74).
 ///

@@ -6,19 +6,19 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.carrel.api.ApiProtocol;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Source;
 import org.carrel.session.agent.BranchCommits;
 import org.carrel.session.agent.CheckoutStatus;
-import org.carrel.web.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
+
 /// An app's branch in the REST API.
 /// @param state `current`, `updating` or `failed`
 /// @param commit the commit that new sessions use
 /// @param pendingCommit a newer commit that is not in service yet
 /// @param nodes the responding nodes that run the app
-
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BranchInfo(
         String app,

@@ -9,12 +9,12 @@ import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.replication.Latest;
 import org.carrel.session.agent.BranchCommits;
+
 /// The replicated state of one app's branch. Only gateways write it, so an agent cannot choose the code that other
 /// nodes run. The fields merge separately, so failed lookups on one side of a partition do not undo a deployment.
 /// @param live the commit that new sessions use
 /// @param head the newest known commit of the branch
 /// @param requests the number of updates that administrators have requested
-
 public record BranchRecord(
         Latest<Optional<String>> live, Latest<Optional<String>> head, Latest<Optional<Lookup>> lookup, long requests) {
     static final BranchRecord NONE = new BranchRecord(

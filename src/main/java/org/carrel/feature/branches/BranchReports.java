@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import org.carrel.cluster.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeCall;
 import org.carrel.session.agent.CheckoutStatus;
 
 /// Reads the state of the branches on one node, which may be local or remote.

@@ -10,8 +10,8 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
-/// Provides the REST endpoints that show the apps' branches and update them.
 
+/// Provides the REST endpoints that show the apps' branches and update them.
 record BranchResources(
         AppCatalog catalog, BranchStore store, ClusterReport.Query reports, BooleanSupplier isGateway, Audit audit) {
     List<Route> routes() {

@@ -9,15 +9,15 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.OnDemandLoop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
-import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.trust.Role;
+import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
-/// Deploys apps from Git branches (ADR 78). This feature starts no thread unless an app has a `branch` setting.
 
+/// Deploys apps from Git branches (ADR 78). This feature starts no thread unless an app has a `branch` setting.
 public final class BranchesFeature implements Feature {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 

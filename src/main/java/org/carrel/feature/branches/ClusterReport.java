@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.carrel.cluster.membership.Gateways;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.peer.membership.Gateways;
 import org.carrel.session.agent.CheckoutStatus;
 
 /// The state of the branches on all responding nodes, and the decisions that follow from it.

@@ -15,9 +15,9 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.session.agent.BranchCommits;
 import org.carrel.session.agent.CheckoutStatus;
 import org.carrel.session.agent.DownloadingAppCatalog;
+
 /// This node's view of the apps that have a branch.
 /// @param isAgent whether this node runs sessions
-
 record LocalBranches(NodeName name, boolean isAgent, DownloadingAppCatalog sources, BranchStore store)
         implements BranchReports {
     private static final int SHORT_COMMIT_LENGTH = 12;

@@ -2,7 +2,6 @@ package org.carrel.feature.compat;
 
 import java.io.IOException;
 import java.util.List;
-import org.carrel.cluster.membership.Membership;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
@@ -13,6 +12,7 @@ import org.carrel.feature.compat.picluster.PiClusterNodes;
 import org.carrel.feature.compat.picluster.PiClusterResponseFormat;
 import org.carrel.feature.compat.shinyproxy.ShinyProxyApi;
 import org.carrel.feature.compat.shinyproxy.ShinyProxySessionExtras;
+import org.carrel.peer.membership.Membership;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
 import org.carrel.server.SettingsMapping;

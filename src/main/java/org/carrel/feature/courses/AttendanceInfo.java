@@ -2,7 +2,7 @@ package org.carrel.feature.courses;
 
 import java.util.List;
 import java.util.Map;
-import org.carrel.web.api.SessionInfo;
+import org.carrel.api.SessionInfo;
 
 /// The attendance at one meeting of a course.
 /// @param sessions the participants' sessions during the meeting. Only the course's apps are included

@@ -1,6 +1,6 @@
 package org.carrel.feature.courses;
 
-import static org.carrel.cluster.legacy.LegacyRights.confirmed;
+import static org.carrel.peer.legacy.LegacyRights.confirmed;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.json.Json;
-import org.carrel.cluster.legacy.CursorText;
-import org.carrel.cluster.legacy.LegacyCall;
-import org.carrel.cluster.legacy.LegacyState;
-import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.cluster.store.Batch;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.CourseRecord;
+import org.carrel.peer.legacy.CursorText;
+import org.carrel.peer.legacy.LegacyCall;
+import org.carrel.peer.legacy.LegacyState;
+import org.carrel.peer.rpc.NodeCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

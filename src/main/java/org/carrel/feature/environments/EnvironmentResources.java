@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.Digests;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
@@ -23,7 +24,6 @@ import org.carrel.domain.app.Audience;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.api.Language;
 import org.carrel.feature.publishing.api.PackageBuilder;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

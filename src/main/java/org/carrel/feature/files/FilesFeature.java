@@ -1,7 +1,6 @@
 package org.carrel.feature.files;
 
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.View;
@@ -17,6 +16,7 @@ import org.carrel.feature.files.web.MyFiles;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.homes.api.ReplicaLocator;
+import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.server.AppServices;
 import org.carrel.server.ClusterServices;
 import org.carrel.server.Feature;

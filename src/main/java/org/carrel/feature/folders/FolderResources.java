@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.BodyTooLargeException;
@@ -14,7 +15,6 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.publishing.api.SharedArchives;
 import org.carrel.launch.GroupFolder;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.ApiProtocol;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
-import org.carrel.cluster.transport.ErrorResponse;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.load.LoadInfo.NodeLoadInfo;
-import org.carrel.web.api.ApiProtocol;
+import org.carrel.peer.transport.ErrorResponse;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

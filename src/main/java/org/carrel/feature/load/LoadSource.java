@@ -2,7 +2,7 @@ package org.carrel.feature.load;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.cluster.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeCall;
 
 /// Reads the load history of one node, which may be local or remote.
 interface LoadSource {

@@ -3,11 +3,11 @@ package org.carrel.feature.notices;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

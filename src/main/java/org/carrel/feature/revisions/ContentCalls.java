@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.json.RequiredFields;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.trust.Role;
 import org.carrel.domain.Digest;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeProtocol;
 
 /// The calls that transfer the files of revisions between nodes.
 public final class ContentCalls {

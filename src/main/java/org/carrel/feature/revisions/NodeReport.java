@@ -2,10 +2,10 @@ package org.carrel.feature.revisions;
 
 import java.util.Comparator;
 import java.util.function.BinaryOperator;
+import org.carrel.api.RevisionStatus;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
-import org.carrel.web.api.RevisionStatus;
 
 /// What a node did with a revision. Reports are only displayed; they never decide which revision a node uses.
 ///

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.carrel.api.RevisionStatus;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.cluster.view.View;
-import org.carrel.web.api.RevisionStatus;
 
 /// Reports lost conflicts, and nodes that do not use the current revision.
 record RevisionAlerts(RevisionRecords records, Supplier<View> view) implements AlertSource {

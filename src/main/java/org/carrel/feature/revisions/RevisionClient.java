@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.http.client.StreamingRequestBody;
@@ -13,7 +14,6 @@ import org.carrel.base.json.Json;
 import org.carrel.config.SharedSettings;
 import org.carrel.domain.Digest;
 import org.carrel.feature.revisions.ContentCalls.Part;
-import org.carrel.web.api.ApiClient;
 
 /// Calls [RevisionResources] through the local socket.
 record RevisionClient(ApiClient api) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.api.RevisionStatus;
 import org.carrel.base.OnDemandLoop;
 import org.carrel.base.archive.ArchiveRefusal;
 import org.carrel.base.yaml.SettingsReport;
@@ -18,7 +19,6 @@ import org.carrel.domain.Digest;
 import org.carrel.domain.Excerpts;
 import org.carrel.server.NodeContext;
 import org.carrel.server.host.StateDirectory;
-import org.carrel.web.api.RevisionStatus;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,7 @@ package org.carrel.feature.revisions;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
-import org.carrel.web.api.RevisionStatus;
+import org.carrel.api.RevisionStatus;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's revisions, as one node knows them.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.api.RevisionStatus;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
@@ -14,7 +15,6 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.web.api.RevisionStatus;
 import org.carrel.web.rest.ActiveRevisions;
 
 /// Reads and writes this feature's records in the replicated store.

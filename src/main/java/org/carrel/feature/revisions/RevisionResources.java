@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.RevisionStatus;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.Digest;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.revisions.ContentCalls.Part;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.RevisionStatus;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

@@ -3,10 +3,10 @@ package org.carrel.feature.revisions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.carrel.api.RevisionStatus;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.web.api.RevisionStatus;
 
 /// Waits for the nodes to switch to a revision, and describes the result.
 ///

@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
 
 /// Adds the administrator through the REST API. A repeated run never changes a password that the user has chosen.
 record FirstAdministrator(ApiClient client, UserId user) {

@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.RevisionStatus;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.cli.CarrelCommand;
 import org.carrel.cli.CommandEnvironment;
@@ -16,9 +19,6 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.host.Privileges;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.server.host.SystemService;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.RevisionStatus;
 
 /// Controls the Carrel service of this machine. Other features are reached through their commands, so that setup
 /// reports exactly what those commands report.

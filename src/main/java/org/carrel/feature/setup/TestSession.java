@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.SessionInfo;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.setup.TestSessionResources.TestSessionInfo;
 import org.carrel.feature.setup.TestSessionResources.TestSessionRequest;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.SessionInfo;
 
 /// Starts a session of an app, waits until it is ready, and stops it.
 record TestSession(ApiClient client, String app) {

@@ -2,6 +2,7 @@ package org.carrel.feature.setup;
 
 import java.io.IOException;
 import java.util.List;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.RequestId;
@@ -13,7 +14,6 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.usage.UsageInfo.Line;
-import org.carrel.web.api.ApiClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

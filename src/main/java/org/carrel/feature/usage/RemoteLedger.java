@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.MachinePeriods;
 import org.carrel.feature.usage.model.MachineUsageRecords;
+import org.carrel.peer.rpc.RemoteNode;
 
 /// Reads the usage ledger of another node.
 record RemoteLedger(RemoteNode node) implements NodeLedger {

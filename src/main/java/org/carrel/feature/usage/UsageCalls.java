@@ -1,10 +1,10 @@
 package org.carrel.feature.usage;
 
-import static org.carrel.cluster.rpc.NodeCall.ANY;
-import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
+import static org.carrel.peer.rpc.NodeCall.ANY;
+import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeProtocol;
 
 /// The calls between nodes that read a usage ledger.
 public final class UsageCalls {

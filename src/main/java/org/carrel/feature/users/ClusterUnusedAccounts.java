@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.Nodes;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeProtocol;
 import org.jspecify.annotations.Nullable;
 
 /// Treats an account as unused only if all gateways say so. Otherwise, a lecturer could use a student's link a second

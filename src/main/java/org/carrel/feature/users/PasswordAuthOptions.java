@@ -2,15 +2,15 @@ package org.carrel.feature.users;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.Me;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.CommandErrorMessages;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.ServerOptions;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.Me;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,7 @@
 package org.carrel.feature.users;
 
 import java.util.List;
+import org.carrel.api.Me;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.Routes;
@@ -8,7 +9,6 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.Me;
 import org.carrel.web.page.PageFacts;
 import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;

@@ -9,7 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.time.Duration;
-import org.carrel.cluster.transport.StreamSocketAdapter;
+import org.carrel.peer.transport.StreamSocketAdapter;
 
 /// TLS operations on the gateway's client connections.
 public final class ListenerTls {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.cluster.AllowedOptions;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
@@ -15,7 +16,6 @@ import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.OptionSet;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.user.UserId;
-import org.carrel.session.AllowedOptions;
 
 /// Finds the options that this node's engine allows a user, by trying their combinations in order.
 public record OptionSearch(AppCatalog catalog, Optional<EngineChoices> engine) implements AllowedOptions {

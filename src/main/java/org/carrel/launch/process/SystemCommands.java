@@ -4,8 +4,8 @@ import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-/// Runs helper programs without Carrel's environment and working directory, because many run as a session's user.
 
+/// Runs helper programs without Carrel's environment and working directory, because many run as a session's user.
 final class SystemCommands {
     private SystemCommands() {}
 

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.carrel.cluster.WrittenFiles;
 import org.carrel.launch.LocalLauncher;
-import org.carrel.session.WrittenFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,6 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.NodeCheck;
+import org.carrel.api.NodeInfo;
+import org.carrel.api.RevisionStatus;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.json.Json;
 import org.carrel.config.Settings;
@@ -18,16 +24,10 @@ import org.carrel.config.SettingsEdit;
 import org.carrel.domain.Excerpts;
 import org.carrel.server.host.StateDirectory;
 import org.carrel.server.host.SystemService;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.NodeCheck;
-import org.carrel.web.api.NodeInfo;
-import org.carrel.web.api.RevisionStatus;
+
 /// Brings the service of a machine that has joined a cluster into operation. Every step can be repeated, and the
 /// service is only ever reloaded, so a failed step leaves the previous process running.
 /// @param settings the settings in the machine's own file
-
 record JoinedService(SystemService service, Path file, Settings settings, PrintStream out) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(90);

@@ -8,6 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.MachineAccountInfo;
 import org.carrel.auth.Account;
 import org.carrel.auth.Authenticator.Credentials;
 import org.carrel.auth.ProviderCheck;
@@ -15,7 +18,6 @@ import org.carrel.auth.ProviderCheck.UserLookup;
 import org.carrel.auth.file.UsersFile;
 import org.carrel.auth.file.UsersFileContent;
 import org.carrel.base.http.client.ServerAddress;
-import org.carrel.cluster.legacy.StoredUsers;
 import org.carrel.config.ProviderSettings;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsCheck;
@@ -25,11 +27,9 @@ import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.peer.legacy.StoredUsers;
 import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.host.StateDirectory;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.MachineAccountInfo;
 
 /// Implements `carrel check --user`. It reports where a user is defined, and which groups, apps and limits would apply
 /// if the user signed in now.

@@ -9,11 +9,11 @@ import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.cluster.Nodes;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.SettingsDigests;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeProtocol;
 import org.jspecify.annotations.Nullable;
 
 /// Reports nodes whose shared settings or apps differ from this gateway's, in a cluster that uses no revisions. Nodes

@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.NodeInfo;
 import org.carrel.base.http.client.ServerAddress;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.NodeInfo;
 
 /// Controls a systemd unit or an init script, by default Carrel's. Sessions keep running when Carrel's service stops.
 public final class SystemService {

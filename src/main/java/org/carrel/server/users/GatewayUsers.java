@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
 import org.carrel.base.json.RequiredFields;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeProtocol;
 import org.carrel.domain.Require;
 import org.carrel.domain.user.UserId;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeProtocol;
 
 /// Asks a gateway which of some users can sign in there.
 public interface GatewayUsers {

@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.carrel.cluster.membership.Gateways;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
+import org.carrel.peer.membership.Gateways;
 
 /// Selects the users whose status this node checks with their identity providers.
 ///

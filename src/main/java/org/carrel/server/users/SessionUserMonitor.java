@@ -10,16 +10,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.carrel.auth.identity.FileUsers;
 import org.carrel.base.OnDemandLoop;
+import org.carrel.cluster.FileUsers;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
-import org.carrel.cluster.membership.Gateways;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.sharing.Participant;
 import org.carrel.domain.user.UserId;
+import org.carrel.peer.membership.Gateways;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

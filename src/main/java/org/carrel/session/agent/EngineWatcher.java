@@ -18,9 +18,9 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.EngineWorkloads;
 import org.carrel.launch.Launcher.WorkloadStatus;
+
 /// Follows what only a session on an engine has: a wait in the engine's queue, a connection to this node, and a time
 /// limit.
-
 record EngineWatcher(AgentContext agentContext, EngineWorkloads engine, Handle handle, SessionRuntime runtime) {
     /// The launcher answers from memory, so polling causes no requests to the engine.
     private static final Duration QUEUE_POLL_INTERVAL = Duration.ofMillis(100);

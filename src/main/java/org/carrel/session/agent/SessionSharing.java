@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.carrel.auth.identity.UserStatuses;
+import org.carrel.cluster.SharingAnswer;
+import org.carrel.cluster.SharingAnswer.Refused;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AppPermissions;
@@ -17,8 +19,6 @@ import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.kind.KindDriver;
-import org.carrel.session.sharing.SharingAnswer;
-import org.carrel.session.sharing.SharingAnswer.Refused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

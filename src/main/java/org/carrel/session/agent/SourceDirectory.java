@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.NodeName;
+
 /// The directory that contains the downloaded revisions of one app.
 /// @param node this node's name, if other nodes share the directory. Each node then has its own checkouts of a branch,
 ///     because it cannot know which checkouts the sessions of other nodes use
-
 record SourceDirectory(Path root, Optional<NodeName> node) {
     private static final String COMMIT_SEPARATOR = "-";
     private static final String NODE_SEPARATOR = "_";

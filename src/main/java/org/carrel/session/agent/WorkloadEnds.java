@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Launcher.WorkloadStatus;
-/// Explains why a workload ended when Carrel had not stopped it.
 
+/// Explains why a workload ended when Carrel had not stopped it.
 record WorkloadEnds(AgentContext agentContext) {
     private static final String KILLED_ON_ENGINE =
             "the process was killed (exit status 137), and the cluster gave no reason; start the session again";

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.carrel.session.WrittenFiles;
-import org.carrel.web.api.WrittenFilesInfo;
+import org.carrel.api.WrittenFilesInfo;
+import org.carrel.cluster.WrittenFiles;
 
 /// Builds a ZIP archive of the files that a session wrote, from the output of the script `collect.pl`. The session
 /// controls the file names, so this class sanitizes them to make unpacking safe.

@@ -28,13 +28,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipOutputStream;
+import org.carrel.api.WrittenFilesInfo.Report;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.WrittenFiles;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
-import org.carrel.session.WrittenFiles;
-import org.carrel.web.api.WrittenFilesInfo.Report;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -17,6 +17,8 @@ import java.util.stream.IntStream;
 import org.carrel.base.Threads;
 import org.carrel.base.http.BufferedFeed;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.ServiceStatus;
+import org.carrel.cluster.ServiceStatus.State;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
@@ -27,8 +29,6 @@ import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.placement.ServiceScaling;
 import org.carrel.session.ServiceLauncher.Step;
 import org.carrel.session.ServiceLauncher.StepType;
-import org.carrel.session.ServiceStatus;
-import org.carrel.session.ServiceStatus.State;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,15 +6,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.SessionInfo;
+import org.carrel.api.TokenAnswer;
+import org.carrel.api.TokenRequest;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiException;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.SessionInfo;
-import org.carrel.web.api.TokenAnswer;
-import org.carrel.web.api.TokenRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Queries the demo's running sessions and open connections, using the administrator's account.

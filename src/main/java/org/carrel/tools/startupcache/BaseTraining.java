@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.config.Configuration;
 import org.carrel.config.DefaultPaths;
@@ -21,7 +22,6 @@ import org.carrel.server.FeatureSet;
 import org.carrel.server.PrivilegedStartup;
 import org.carrel.server.Server;
 import org.carrel.server.host.Privileges;
-import org.carrel.web.api.ApiProtocol;
 
 /// The training run for the base layer of the startup cache. It starts a single node from a minimal settings file.
 ///

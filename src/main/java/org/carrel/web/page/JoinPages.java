@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.carrel.auth.Auth;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
+import org.carrel.cluster.SharingAnswer;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.SharingRules;
 import org.carrel.domain.session.Session;
@@ -19,7 +20,6 @@ import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.sharing.ShareCode;
-import org.carrel.session.sharing.SharingAnswer;
 import org.carrel.web.page.PageFacts.JoinFacts;
 
 /// Serves `/join`, where a user joins another user's session through a sharing link, or requests

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.carrel.web.api.Me;
-import org.carrel.web.api.OutOfMemoryInfo;
-import org.carrel.web.api.SharingInfo;
-import org.carrel.web.api.WaitInfo;
-import org.carrel.web.api.WorkspaceInfo;
+import org.carrel.api.Me;
+import org.carrel.api.OutOfMemoryInfo;
+import org.carrel.api.SharingInfo;
+import org.carrel.api.WaitInfo;
+import org.carrel.api.WorkspaceInfo;
 import org.jspecify.annotations.Nullable;
 
 /// The data that is embedded in a page as JSON, in `<script type="application/json" id="facts">{{facts}}</script>`.

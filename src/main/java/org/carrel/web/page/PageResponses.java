@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.Me;
 import org.carrel.auth.Csrf;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Answer;
@@ -11,8 +13,6 @@ import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.Me;
 import org.carrel.web.page.PageFacts.NoticeFacts;
 import org.carrel.web.rest.ProblemResponses;
 

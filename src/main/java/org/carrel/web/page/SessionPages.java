@@ -3,6 +3,7 @@ package org.carrel.web.page;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.Auth;
+import org.carrel.auth.identity.HandOverCodes;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
@@ -11,7 +12,6 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
-import org.carrel.session.access.HandOverCodes;
 import org.carrel.session.access.Machines;
 import org.carrel.web.rest.Banners;
 

@@ -6,6 +6,9 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.AuditInfo;
+import org.carrel.api.AuditInfo.AuditEntryInfo;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.audit.AuditLine.Mark;
@@ -15,9 +18,6 @@ import org.carrel.cluster.AuditTrail;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.AuditInfo;
-import org.carrel.web.api.AuditInfo.AuditEntryInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
 
 /// Provides the REST endpoint with which administrators read the audit log of all nodes.

@@ -5,6 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.carrel.api.ChoiceInfo;
+import org.carrel.api.ChoiceInfo.OptionInfo;
+import org.carrel.api.WaitInfo;
 import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Choice;
@@ -13,9 +16,6 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.ExpectedWait;
 import org.carrel.domain.quota.Prices;
-import org.carrel.web.api.ChoiceInfo;
-import org.carrel.web.api.ChoiceInfo.OptionInfo;
-import org.carrel.web.api.WaitInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the choices that an app offers to a user into their REST representation.

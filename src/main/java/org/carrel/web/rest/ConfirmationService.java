@@ -1,10 +1,10 @@
 package org.carrel.web.rest;
 
 import java.util.Optional;
+import org.carrel.api.ConfirmationAnswer;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.Request;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.ConfirmationAnswer;
 
 /// Issues and verifies confirmations. A confirmation is a token that proves that the user has recently
 /// re-authenticated. A browser, which authenticates with a cookie, needs a confirmation for sensitive changes. Other

@@ -1,6 +1,7 @@
 package org.carrel.web.rest;
 
 import java.util.List;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
@@ -9,7 +10,6 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.session.Session;
 import org.carrel.session.Sessions;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.Route.Shape;
 import org.carrel.web.rest.SessionMapper.Viewer;
 

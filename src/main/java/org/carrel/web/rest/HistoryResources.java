@@ -3,6 +3,8 @@ package org.carrel.web.rest;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.HistoryInfo;
 import org.carrel.base.http.Answer;
 import org.carrel.cluster.History;
 import org.carrel.cluster.view.View;
@@ -13,8 +15,6 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.HistoryQuery;
 import org.carrel.domain.user.Owner;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.HistoryInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
 
 /// Provides the REST endpoint that lists the sessions that ended in the last month. Users see their own sessions, and

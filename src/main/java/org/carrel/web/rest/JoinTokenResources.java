@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.InvitationAnswer;
+import org.carrel.api.InvitationRequest;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
@@ -12,9 +15,6 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.cluster.JoinTokens;
 import org.carrel.cluster.JoinTokens.Invited;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.InvitationAnswer;
-import org.carrel.web.api.InvitationRequest;
 
 /// Provides the REST endpoint that creates the tokens with which new nodes join the cluster.
 ///

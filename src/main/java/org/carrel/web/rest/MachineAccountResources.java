@@ -3,13 +3,13 @@ package org.carrel.web.rest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.MachineAccountInfo;
 import org.carrel.base.http.Answer;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.MachineAccountInfo;
 
 /// Provides the REST endpoint that shows which system account would run a user's sessions on each node. The endpoint
 /// also works for a user who has never signed in. It waits up to `TIMEOUT` for the nodes to respond.

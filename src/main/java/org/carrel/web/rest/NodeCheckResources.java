@@ -2,8 +2,8 @@ package org.carrel.web.rest;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.carrel.api.NodeCheck;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.web.api.NodeCheck;
 
 /// Provides the REST endpoint from which `carrel join` and `carrel check` learn what this node lacks.
 public record NodeCheckResources(Supplier<NodeCheck> check) {

@@ -3,9 +3,9 @@ package org.carrel.web.rest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.carrel.api.NodeInfo;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.cluster.view.View;
-import org.carrel.web.api.NodeInfo;
 
 /// Caches the `node` events for the latest cluster snapshot, because all event streams send the same `node` events. An
 /// event is serialized again only if its node has changed. This class is thread-safe.

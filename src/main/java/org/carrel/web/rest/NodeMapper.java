@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.carrel.api.NodeInfo;
 import org.carrel.base.ProgramVersion;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
@@ -19,7 +20,6 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.node.Overcommit;
-import org.carrel.web.api.NodeInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the state of nodes into its REST representation.

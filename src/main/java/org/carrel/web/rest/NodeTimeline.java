@@ -9,11 +9,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.api.HappenedInfo;
+import org.carrel.api.NodeInfo;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewFollower;
 import org.carrel.cluster.view.Views;
-import org.carrel.web.api.HappenedInfo;
-import org.carrel.web.api.NodeInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Records changes to the cluster's nodes, such as restarts, so that the portal's cluster map can show past events.

@@ -3,6 +3,10 @@ package org.carrel.web.rest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.ConfirmationAnswer;
+import org.carrel.api.ConfirmationRequest;
+import org.carrel.api.PasswordRequest;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.registry.UserService;
@@ -15,10 +19,6 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.ConfirmationAnswer;
-import org.carrel.web.api.ConfirmationRequest;
-import org.carrel.web.api.PasswordRequest;
 
 /// Provides the REST endpoints with which users change or confirm their own password and sign out of other browsers.
 public record OwnAccountResources(

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.carrel.api.SessionGone;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.cluster.view.View;
@@ -14,7 +15,6 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.web.api.SessionGone;
 import org.carrel.web.rest.SessionMapper.Viewer;
 
 /// Computes the events that one open portal page has not received yet. Events about nodes come first, then those about

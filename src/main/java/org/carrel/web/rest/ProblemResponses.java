@@ -2,6 +2,9 @@ package org.carrel.web.rest;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.Problem;
+import org.carrel.api.WaitInfo;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
@@ -11,9 +14,6 @@ import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.session.StartResult;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.Problem;
-import org.carrel.web.api.WaitInfo;
 
 /// Builds error responses in the problem details format (RFC 9457). Each response contains the request ID, which also
 /// appears in the log. A response never contains a stack trace or the internal address of a session's process.

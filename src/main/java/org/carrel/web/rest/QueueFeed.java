@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.carrel.api.LineInfo;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
-import org.carrel.web.api.LineInfo;
 
 /// The event feed for a user who is waiting in a queue. While the feed is being read, the user keeps the queue
 /// position.

@@ -12,6 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.QuotaInfo;
+import org.carrel.api.QuotaInfo.BudgetInfo;
+import org.carrel.api.QuotaInfo.GrantInfo;
+import org.carrel.api.QuotaInfo.LimitInfo;
 import org.carrel.cluster.view.View;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
@@ -26,10 +30,6 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.QuotaUsage;
-import org.carrel.web.api.QuotaInfo;
-import org.carrel.web.api.QuotaInfo.BudgetInfo;
-import org.carrel.web.api.QuotaInfo.GrantInfo;
-import org.carrel.web.api.QuotaInfo.LimitInfo;
 
 /// Computes users' limits and current usage from the quota rules, temporary quota increases, sessions and the usage
 /// ledger. An instance caches its ledger queries, so each response needs a new instance.

@@ -8,6 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.GrantRequest;
+import org.carrel.api.QuotaInfo;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
@@ -21,9 +24,6 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.QuotaGrants;
 import org.carrel.session.QuotaUsage;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.GrantRequest;
-import org.carrel.web.api.QuotaInfo;
 import org.carrel.web.rest.Route.Parameter.Type;
 
 /// Provides the REST endpoints that show users' quotas and usage, and that let administrators grant temporary

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.user.Principal;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.PasswordChecker.Checked;
 
 /// Re-authenticates a caller before a sensitive action: creating a token, changing a user, or changing a published app.

@@ -2,11 +2,11 @@ package org.carrel.web.rest;
 
 import java.util.Comparator;
 import java.util.List;
+import org.carrel.api.Problem.OwnSession;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.web.api.Problem.OwnSession;
 
 /// Suggests sessions to stop when a user has reached a session limit. Stopping one of them makes room for a new
 /// session.

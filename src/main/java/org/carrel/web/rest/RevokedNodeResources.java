@@ -2,14 +2,14 @@ package org.carrel.web.rest;
 
 import java.io.IOException;
 import java.util.List;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.ShutOutInfo;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.cluster.NodeRevocationService;
 import org.carrel.cluster.NodeRevocationService.RevokedNode;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.ShutOutInfo;
 
 /// Provides the REST endpoints that list revoked nodes and readmit them to the cluster. To revoke a node, an
 /// administrator removes it with the option `revoke`; see `NodeResources`.

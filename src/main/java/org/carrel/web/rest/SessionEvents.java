@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.carrel.api.SessionGone;
+import org.carrel.api.SessionInfo;
 import org.carrel.base.http.Answer.Event;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.Progress;
-import org.carrel.web.api.SessionGone;
-import org.carrel.web.api.SessionInfo;
 import org.carrel.web.rest.SessionMapper.Viewer;
 
 /// Streams the events of one session: the current state, then the startup stages, then every change until the session

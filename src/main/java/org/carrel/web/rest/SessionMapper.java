@@ -7,6 +7,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.carrel.api.OutOfMemoryInfo;
+import org.carrel.api.ProgressInfo;
+import org.carrel.api.QueueInfo;
+import org.carrel.api.SessionInfo;
+import org.carrel.api.WorkspaceInfo;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.Request.AuthMethod;
@@ -30,11 +35,6 @@ import org.carrel.domain.session.Workload;
 import org.carrel.domain.user.Principal;
 import org.carrel.session.PageErrors;
 import org.carrel.session.Progress;
-import org.carrel.web.api.OutOfMemoryInfo;
-import org.carrel.web.api.ProgressInfo;
-import org.carrel.web.api.QueueInfo;
-import org.carrel.web.api.SessionInfo;
-import org.carrel.web.api.WorkspaceInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Converts sessions into their REST representation.

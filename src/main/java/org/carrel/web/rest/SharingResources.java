@@ -3,7 +3,13 @@ package org.carrel.web.rest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.JoinAnswer;
+import org.carrel.api.JoinRequestInfo;
+import org.carrel.api.ShareLinkInfo;
+import org.carrel.api.ShareRequest;
+import org.carrel.api.SharingInfo;
 import org.carrel.base.http.Answer;
+import org.carrel.cluster.SharingAnswer;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.session.Session;
@@ -12,12 +18,6 @@ import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.UserId;
-import org.carrel.session.sharing.SharingAnswer;
-import org.carrel.web.api.JoinAnswer;
-import org.carrel.web.api.JoinRequestInfo;
-import org.carrel.web.api.ShareLinkInfo;
-import org.carrel.web.api.ShareRequest;
-import org.carrel.web.api.SharingInfo;
 import org.carrel.web.rest.SharingService.OfferResult;
 
 /// Provides the REST endpoints for sharing sessions. Administrators also use these endpoints to ask to join a session.

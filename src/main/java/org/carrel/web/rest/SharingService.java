@@ -3,10 +3,13 @@ package org.carrel.web.rest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.ShareLinkInfo;
+import org.carrel.api.ShareRequest;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.RequestHead;
+import org.carrel.cluster.SharingAnswer;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
@@ -17,9 +20,6 @@ import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.Sessions;
 import org.carrel.session.sharing.ShareCode;
-import org.carrel.session.sharing.SharingAnswer;
-import org.carrel.web.api.ShareLinkInfo;
-import org.carrel.web.api.ShareRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Changes who may use a session in addition to its owner, and records each change in the audit log. Both the REST API

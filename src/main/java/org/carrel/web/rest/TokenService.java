@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.TokenAnswer;
+import org.carrel.api.TokenInfo;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.TokenAnswer;
-import org.carrel.web.api.TokenInfo;
 
 /// Creates, lists and revokes bearer tokens.
 public interface TokenService {

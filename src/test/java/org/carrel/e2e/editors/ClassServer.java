@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.carrel.api.ApiClient;
+import org.carrel.api.SessionInfo;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.e2e.NamespacePortForwarder;
 import org.carrel.e2e.PortalSignInSteps;
@@ -26,8 +28,6 @@ import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.ProgramJar;
 import org.carrel.support.TinyPackages;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.SessionInfo;
 
 /// One server as `carrel setup` leaves it, with an app for each [Editor] and a browser for its users.
 final class ClassServer implements AutoCloseable {

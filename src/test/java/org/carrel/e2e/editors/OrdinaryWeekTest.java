@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.carrel.api.SessionInfo;
 import org.carrel.support.Needs;
 import org.carrel.support.TemporarySwap;
 import org.carrel.support.tier.LongScenario;
-import org.carrel.web.api.SessionInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

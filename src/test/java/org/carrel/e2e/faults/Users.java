@@ -8,9 +8,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
 import org.carrel.e2e.SimpleHttp;
 import org.carrel.e2e.faults.Gateway.Response;
-import org.carrel.web.api.ApiProtocol;
 
 /// The actions on accounts, groups and credentials.
 record Users(Model model, Picker pick) {

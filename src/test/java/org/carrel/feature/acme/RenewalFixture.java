@@ -26,16 +26,16 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.carrel.base.audit.Audit;
-import org.carrel.cluster.membership.Gateways;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.peer.membership.Gateways;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.web.rest.Route;
-/// Gateways with in-memory stores and a controlled clock. Orders yield self-signed certificates for 90 days.
 
+/// Gateways with in-memory stores and a controlled clock. Orders yield self-signed certificates for 90 days.
 public final class RenewalFixture {
     static final CertificateSpec SPEC =
             new CertificateSpec("https://localhost/dir", List.of("r.example", "*.s.example"));

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.nio.file.Path;
 import java.util.List;
 import org.carrel.cluster.Node;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.PeerClusterFixture;
-import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.load.LoadInfo.NodeLoadInfo;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.PeerClusterFixture;
+import org.carrel.peer.rpc.RemoteNode;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakeNode;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.RevisionStatus;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Request.AuthMethod;
@@ -12,7 +13,6 @@ import org.carrel.domain.Digest;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.revisions.ContentCalls.Part;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.RevisionStatus;
 import org.carrel.web.rest.Route;
 
 /// Gives fixed responses, for the tests of the REST API.

@@ -3,12 +3,12 @@ package org.carrel.feature.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.SessionInfo;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.e2e.RunningCarrel;
 import org.carrel.support.Needs;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.SessionInfo;
 import org.junit.jupiter.api.Test;
 
 @Needs(Needs.Thing.JUPYTER)

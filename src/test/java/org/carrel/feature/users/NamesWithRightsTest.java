@@ -25,8 +25,8 @@ import org.carrel.server.OpenedNode;
 import org.carrel.support.Stores;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-/// Checks, with the real features, that a lecturer gets neither an account nor a link for a name that has rights.
 
+/// Checks, with the real features, that a lecturer gets neither an account nor a link for a name that has rights.
 class NamesWithRightsTest {
     private static final String SETTINGS = """
             state-directory: state

@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.Test;
 

@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.carrel.cluster.PeerUrl;
-import org.carrel.cluster.transport.PeerCallRegistry;
-import org.carrel.cluster.transport.PeerServer;
-import org.carrel.cluster.transport.PeerServerLimits;
-import org.carrel.cluster.transport.PeerWebSocketEndpoint;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.Role;
 import org.carrel.cluster.view.Views;
+import org.carrel.peer.transport.PeerCallRegistry;
+import org.carrel.peer.transport.PeerServer;
+import org.carrel.peer.transport.PeerServerLimits;
+import org.carrel.peer.transport.PeerWebSocketEndpoint;
 import org.carrel.session.access.Admission;
 
 /// Runs the peer server of a simulated remote node on the loopback interface.

@@ -3,8 +3,8 @@ package org.carrel.server.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.carrel.api.NodeCheck;
 import org.carrel.config.Settings;
-import org.carrel.web.api.NodeCheck;
 import org.junit.jupiter.api.Test;
 
 class JoinedServiceTest {

@@ -11,8 +11,8 @@ import org.carrel.main.Features;
 import org.carrel.server.host.SystemService;
 import org.carrel.support.ProgramJar;
 import picocli.CommandLine;
-/// Carrel's real init script, installed below a temporary directory, and a `carrel join` that uses it.
 
+/// Carrel's real init script, installed below a temporary directory, and a `carrel join` that uses it.
 public final class TemporaryService {
     private TemporaryService() {}
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.carrel.auth.identity.FileUsers;
+import org.carrel.cluster.FileUsers;
 import org.carrel.domain.machine.NodeName;
 import org.junit.jupiter.api.Test;
 

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-/// Tests how the agent handles the queue, the connection and the time limit of sessions on an engine.
 
+/// Tests how the agent handles the queue, the connection and the time limit of sessions on an engine.
 class EngineSessionTest {
     private AgentFixture fixture;
     private FakeEngineLauncher engine;

@@ -17,8 +17,8 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.WorkloadLog;
-/// A launcher whose workloads wait until the test runs them on a [FakeMachine].
 
+/// A launcher whose workloads wait until the test runs them on a [FakeMachine].
 final class FakeEngineLauncher implements Launcher, EngineWorkloads {
     static final QueueStatus QUEUE = new QueueStatus("All machines are busy.", OptionalInt.of(2), Optional.empty());
 

@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.http.BufferedFeed;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.ServiceStatus;
+import org.carrel.cluster.ServiceStatus.State;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
@@ -28,8 +30,6 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.session.ServiceLauncher.Step;
 import org.carrel.session.ServiceLauncher.StepType;
-import org.carrel.session.ServiceStatus;
-import org.carrel.session.ServiceStatus.State;
 import org.carrel.support.FakeNode;
 import org.junit.jupiter.api.Test;
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.util.regex.Pattern;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.support.AccessMatrix;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 
 /// Checks every REST route with every kind of credential and every combination of scopes.

@@ -6,13 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.http.Answer;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.node.Metadata;
 import org.carrel.support.TestMembers;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.carrel.api.ApiProtocol;
 import org.carrel.auth.identity.CredentialStatus;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.auth.identity.UserStatuses;
@@ -28,7 +29,6 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.notices.Notice;
 import org.carrel.session.Progress.Stage;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 
 class EventsTest {

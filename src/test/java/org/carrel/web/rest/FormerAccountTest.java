@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
@@ -14,7 +15,6 @@ import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 
 /// Tests creating join tokens for new nodes through the REST API.

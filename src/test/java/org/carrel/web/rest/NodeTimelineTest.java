@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.HappenedInfo;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -19,7 +20,6 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.node.Metadata;
-import org.carrel.web.api.HappenedInfo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

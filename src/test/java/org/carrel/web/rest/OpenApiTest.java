@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.SignedTokenRequest;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.json.Json;
@@ -48,8 +50,6 @@ import org.carrel.support.FakeAgent;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.SigningClient;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.SignedTokenRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

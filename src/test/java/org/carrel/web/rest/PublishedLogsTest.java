@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.AppId;
@@ -23,7 +24,6 @@ import org.carrel.feature.publishing.model.VersionHistory;
 import org.carrel.session.StartResult;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package org.carrel.web.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
+import org.carrel.cluster.WrittenFiles;
 import org.carrel.domain.session.SessionId;
-import org.carrel.session.WrittenFiles;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.junit.jupiter.api.Test;
 
 class WrittenFileResourcesTest {

@@ -3,7 +3,7 @@ package org.carrel.feature.acme.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
-import org.carrel.web.api.ApiProtocol;
+import org.carrel.api.ApiProtocol;
 import org.jspecify.annotations.Nullable;
 
 /// The status of the certificate that Carrel obtains automatically.

@@ -1,17 +1,17 @@
 package org.carrel.feature.backup.service;
 
-import static org.carrel.cluster.rpc.NodeCall.ANY;
-import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
+import static org.carrel.peer.rpc.NodeCall.ANY;
+import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
 import org.carrel.base.json.RequiredFields;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeMessages.Nothing;
-import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.NodeServer;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.feature.backup.service.BackupService.Content;
 import org.carrel.feature.backup.service.BackupService.Piece;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeMessages.Nothing;
+import org.carrel.peer.rpc.NodeProtocol;
+import org.carrel.peer.rpc.NodeServer;
 
 /// The calls with which a gateway collects another node's part of a backup. That part never includes the cluster key.
 /// A read failure is returned as a refusal, so that the caller can show its message to the user.

@@ -2,8 +2,8 @@ package org.carrel.feature.backup.service;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.cluster.rpc.NodeMessages;
-import org.carrel.cluster.rpc.RemoteNode;
+import org.carrel.peer.rpc.NodeMessages;
+import org.carrel.peer.rpc.RemoteNode;
 
 /// Fetches the backup data of another node.
 public record RemoteBackup(RemoteNode node) implements BackupService {

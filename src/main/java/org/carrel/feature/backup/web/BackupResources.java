@@ -2,13 +2,13 @@ package org.carrel.feature.backup.web;
 
 import java.io.IOException;
 import java.util.List;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.backup.service.BackupService;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.AppInfo;
+import org.carrel.api.Problem;
+import org.carrel.api.SessionInfo;
+import org.carrel.api.StartRequest;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Handler;
 import org.carrel.base.http.Request;
 import org.carrel.base.json.Json;
 import org.carrel.domain.session.SessionId;
-import org.carrel.web.api.ApiProtocol;
-import org.carrel.web.api.AppInfo;
-import org.carrel.web.api.Problem;
-import org.carrel.web.api.SessionInfo;
-import org.carrel.web.api.StartRequest;
 
 /// Calls Carrel's REST API within this process, on behalf of the user who sent a ShinyProxy request.
 record InProcessApiClient(Handler handler) {

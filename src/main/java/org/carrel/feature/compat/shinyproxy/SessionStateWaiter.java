@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.api.Problem;
+import org.carrel.api.SessionInfo;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Request;
@@ -15,8 +17,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.compat.shinyproxy.InProcessApiClient.Refused;
-import org.carrel.web.api.Problem;
-import org.carrel.web.api.SessionInfo;
 
 /// Blocks an HTTP request until a session is ready or has ended. A blocked request occupies one of the gateway's
 /// limited slots for page requests. Each user may therefore have at most `MAX_WAITING_PER_USER` blocked requests.

@@ -3,6 +3,7 @@ package org.carrel.feature.compat.shinyproxy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.SessionInfo;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Handler;
 import org.carrel.base.http.Request;
@@ -16,7 +17,6 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Denial;
 import org.carrel.feature.compat.shinyproxy.InProcessApiClient.Refused;
 import org.carrel.feature.compat.shinyproxy.InProcessApiClient.Started;
-import org.carrel.web.api.SessionInfo;
 
 /// Routes ShinyProxy's URLs, and redirects its app and session links to their Carrel equivalents. See the package
 /// documentation for details.

@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.api.AppInfo;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Handler;
 import org.carrel.base.http.Request;
 import org.carrel.base.json.Json;
 import org.carrel.feature.compat.shinyproxy.InProcessApiClient.Refused;
 import org.carrel.feature.compat.shinyproxy.InProcessApiClient.Started;
-import org.carrel.web.api.AppInfo;
 
 /// Serves ShinyProxy's `/api/proxyspec` and `/api/proxy` endpoints, with which scripts list apps and manage sessions.
 record ShinyProxyRestEndpoints(InProcessApiClient api, SessionStateWaiter sessionWaiter) implements Handler {

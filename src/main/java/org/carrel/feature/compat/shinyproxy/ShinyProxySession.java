@@ -2,9 +2,9 @@ package org.carrel.feature.compat.shinyproxy;
 
 import java.util.List;
 import java.util.Map;
+import org.carrel.api.SessionInfo;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.SessionKey;
-import org.carrel.web.api.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /// A session in ShinyProxy's JSON format.

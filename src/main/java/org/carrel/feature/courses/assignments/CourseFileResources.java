@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
@@ -24,7 +25,6 @@ import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.StorageEraser;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

@@ -3,10 +3,10 @@ package org.carrel.feature.files.service;
 import org.carrel.base.KeyedPermits;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.storage.FileWorkers;
+
 /// Limits a node's file operations, for each home and in total. A user decides how long a transfer takes, so every
 /// other
 /// kind of operation has its own permits.
-
 final class OperationPermits {
     static final int MAX_TRANSFERS_PER_HOME = 4;
 

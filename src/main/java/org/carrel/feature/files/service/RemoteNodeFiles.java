@@ -2,11 +2,11 @@ package org.carrel.feature.files.service;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeMessages;
-import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.user.AccountId;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeMessages;
+import org.carrel.peer.rpc.NodeProtocol;
+import org.carrel.peer.rpc.RemoteNode;
 
 /// The calls between nodes for [NodeFiles]. Only gateways may make them, so an agent cannot read other nodes' homes.
 public record RemoteNodeFiles(RemoteNode node) implements NodeFiles {

@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.carrel.cluster.transport.SessionConnector;
 import org.carrel.domain.session.SessionId;
 import org.carrel.feature.fronts.model.BalancerState;
+import org.carrel.peer.transport.SessionConnector;
 import org.jspecify.annotations.Nullable;
 
 /// Asks full service replicas to notify this TCP front when they have free capacity. Each replica has at most one

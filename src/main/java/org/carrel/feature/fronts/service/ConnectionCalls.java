@@ -1,11 +1,11 @@
 package org.carrel.feature.fronts.service;
 
-import static org.carrel.cluster.rpc.NodeCall.ANY;
-import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
+import static org.carrel.peer.rpc.NodeCall.ANY;
+import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeMessages.Nothing;
-import org.carrel.cluster.rpc.NodeProtocol;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeMessages.Nothing;
+import org.carrel.peer.rpc.NodeProtocol;
 
 /// The calls between nodes that list and end the connections of TCP fronts.
 public final class ConnectionCalls {

@@ -10,7 +10,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import org.carrel.cluster.transport.StreamSocketAdapter;
+import org.carrel.peer.transport.StreamSocketAdapter;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the Rserve protocol (QAP) over a client's WebSocket. To later handlers, the WebSocket looks like a plain

@@ -2,8 +2,8 @@ package org.carrel.feature.fronts.service;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.cluster.rpc.NodeMessages;
-import org.carrel.cluster.rpc.RemoteNode;
+import org.carrel.peer.rpc.NodeMessages;
+import org.carrel.peer.rpc.RemoteNode;
 
 /// Lists and ends the connections to TCP fronts on another node.
 record RemoteNodeConnections(RemoteNode node) implements NodeConnections {

@@ -13,9 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.file.AtomicFile;
-import org.carrel.cluster.legacy.LegacyCall;
-import org.carrel.cluster.legacy.LegacyState;
-import org.carrel.cluster.rpc.NodeCall;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.HomeLocations.Entry;
@@ -23,6 +20,9 @@ import org.carrel.domain.placement.StableHash;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.service.HomeRegistry;
+import org.carrel.peer.legacy.LegacyCall;
+import org.carrel.peer.legacy.LegacyState;
+import org.carrel.peer.rpc.NodeCall;
 
 /// Imports and exchanges home directory locations in the format of earlier Carrel versions. In those versions, each
 /// node announces a digest of its list of locations. If another node's digest differs, the node fetches that node's

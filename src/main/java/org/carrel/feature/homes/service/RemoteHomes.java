@@ -3,11 +3,11 @@ package org.carrel.feature.homes.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeMessages;
-import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.Owner;
+import org.carrel.peer.rpc.NodeMessages;
+import org.carrel.peer.rpc.RemoteNode;
 import org.jspecify.annotations.Nullable;
 
 /// A client for the home directory service of another node.

@@ -2,13 +2,13 @@ package org.carrel.feature.homes.service;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.cluster.rpc.NodeMessages;
-import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeMessages.OfUser;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.carrel.feature.homes.service.ReplicaMessages.Restored;
+import org.carrel.peer.rpc.NodeMessages;
+import org.carrel.peer.rpc.RemoteNode;
 
 /// A client for the home directory replicas on another node.
 public record RemoteReplicas(RemoteNode node) implements ReplicaService {

@@ -1,16 +1,16 @@
 package org.carrel.feature.homes.service;
 
-import static org.carrel.cluster.rpc.NodeCall.AGENTS;
-import static org.carrel.cluster.rpc.NodeCall.ANY;
-import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
+import static org.carrel.peer.rpc.NodeCall.AGENTS;
+import static org.carrel.peer.rpc.NodeCall.ANY;
+import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeMessages.Nothing;
-import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.NodeServer;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.domain.user.Owner;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeMessages.Nothing;
+import org.carrel.peer.rpc.NodeProtocol;
+import org.carrel.peer.rpc.NodeServer;
 
 /// The calls between nodes that send and restore replicas of home directories.
 public final class ReplicaCalls {

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.HomeReplicaInfo;
 import org.carrel.feature.homes.service.ReplicaService.Returned;
-import org.carrel.web.api.HomeReplicaInfo;
 import org.jspecify.annotations.Nullable;
 
 /// The location of a user's home directory and the status of its current or latest move. The move fields are absent if

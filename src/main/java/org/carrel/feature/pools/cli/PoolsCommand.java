@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
@@ -13,7 +14,6 @@ import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.feature.pools.web.PoolResources;
 import org.carrel.feature.pools.web.PoolsInfo;
 import org.carrel.feature.pools.web.SlotInfo;
-import org.carrel.web.api.ApiClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -12,8 +12,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.cluster.MetadataStore;
-import org.carrel.cluster.legacy.LegacyMetadata;
-import org.carrel.cluster.legacy.LegacyRights;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.node.Metadata;
@@ -21,6 +19,8 @@ import org.carrel.feature.pools.model.PoolOverride;
 import org.carrel.feature.pools.model.PoolOverride.Size;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.service.OrderKey;
+import org.carrel.peer.legacy.LegacyMetadata;
+import org.carrel.peer.legacy.LegacyRights;
 
 /// Synchronizes pool sizes and drain states with nodes that run earlier Carrel versions.
 ///

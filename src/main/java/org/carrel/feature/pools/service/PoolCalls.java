@@ -1,13 +1,13 @@
 package org.carrel.feature.pools.service;
 
-import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
+import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.NodeServer;
 import org.carrel.cluster.trust.Peer;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeProtocol;
+import org.carrel.peer.rpc.NodeServer;
 
 /// The call with which a gateway uses a pool that another node manages.
 public final class PoolCalls {

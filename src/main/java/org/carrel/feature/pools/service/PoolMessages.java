@@ -13,10 +13,10 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.cluster.rpc.NodeMessageCodec;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.SlotState;
+import org.carrel.peer.rpc.NodeMessageCodec;
 import org.jspecify.annotations.Nullable;
 
 /// Defines the JSON messages about pools of cloud machines. These messages use a separate JSON mapper.

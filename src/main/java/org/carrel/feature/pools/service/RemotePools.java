@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Threads;
-import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.PoolMessages.Operation;
 import org.carrel.feature.pools.service.PoolMessages.Request;
 import org.carrel.feature.pools.service.PoolMessages.Response;
+import org.carrel.peer.rpc.RemoteNode;
 import org.jspecify.annotations.Nullable;
 
 /// A client for the pools that another node manages.

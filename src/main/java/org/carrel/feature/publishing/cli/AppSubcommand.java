@@ -2,13 +2,13 @@ package org.carrel.feature.publishing.cli;
 
 import java.io.IOException;
 import java.util.List;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.publishing.web.PublishedInfo;
 import org.carrel.feature.publishing.web.PublishedResources;
-import org.carrel.web.api.ApiClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Parameters;

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
 import org.carrel.base.http.client.StreamingRequestBody;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /// Calls the publishing API under `/__api__`, which all publishing clients use to deploy apps.

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.CommandException;
 import org.carrel.feature.publishing.schedules.RunDetails;
 import org.carrel.feature.publishing.schedules.RunInfo;
 import org.carrel.feature.publishing.web.PublishedInfo;
-import org.carrel.web.api.ApiClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.cli;
 
 import java.io.IOException;
 import java.util.List;
+import org.carrel.api.ApiClient;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
@@ -9,7 +10,6 @@ import org.carrel.cli.Formatting;
 import org.carrel.feature.publishing.details.PublishedMemory;
 import org.carrel.feature.publishing.details.PublishedMemoryRequest;
 import org.carrel.feature.publishing.web.PublishedInfo;
-import org.carrel.web.api.ApiClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

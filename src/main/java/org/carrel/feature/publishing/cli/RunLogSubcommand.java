@@ -3,17 +3,17 @@ package org.carrel.feature.publishing.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.feature.publishing.schedules.RunDetails;
 import org.carrel.feature.publishing.schedules.RunInfo;
 import org.carrel.feature.publishing.web.PublishedInfo;
-import org.carrel.web.api.ApiClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-/// Implements `carrel published run-log`.
 
+/// Implements `carrel published run-log`.
 @Command(
         name = "run-log",
         description = "Print the log of a run.",

@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.publishing.schedules.RunDetails;
 import org.carrel.feature.publishing.schedules.RunInfo;
 import org.carrel.feature.publishing.web.PublishedInfo;
-import org.carrel.web.api.ApiClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-/// Implements `carrel published run`.
 
+/// Implements `carrel published run`.
 @Command(
         name = "run",
         description = "Run a document or script now, and print its log when the run ends.",

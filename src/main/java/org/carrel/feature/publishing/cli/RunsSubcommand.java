@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.carrel.api.ApiClient;
 import org.carrel.base.json.Items;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.publishing.schedules.RunInfo;
 import org.carrel.feature.publishing.web.PublishedInfo;
-import org.carrel.web.api.ApiClient;
 import picocli.CommandLine.Command;
-/// Implements `carrel published runs`.
 
+/// Implements `carrel published runs`.
 @Command(
         name = "runs",
         description = "List the recent runs of a document or script, newest first.",

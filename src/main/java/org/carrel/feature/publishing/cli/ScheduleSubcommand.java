@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.feature.publishing.schedules.ScheduleInfo;
 import org.carrel.feature.publishing.schedules.ScheduleSpec;
 import org.carrel.feature.publishing.web.PublishedInfo;
-import org.carrel.web.api.ApiClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-/// Implements `carrel published schedule`.
 
+/// Implements `carrel published schedule`.
 @Command(
         name = "schedule",
         description = "Show, set or remove the schedule of a document or script.",

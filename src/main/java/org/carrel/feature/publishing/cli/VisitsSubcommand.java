@@ -3,10 +3,10 @@ package org.carrel.feature.publishing.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import org.carrel.api.ApiClient;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.publishing.visits.PublishedVisits;
 import org.carrel.feature.publishing.web.PublishedInfo;
-import org.carrel.web.api.ApiClient;
 import picocli.CommandLine.Command;
 
 /// Implements `carrel published visits`.

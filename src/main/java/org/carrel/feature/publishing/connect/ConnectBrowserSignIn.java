@@ -4,12 +4,12 @@ import static org.carrel.feature.publishing.connect.ConnectResponses.object;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import org.carrel.api.TokenRequest;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.json.Json;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.feature.publishing.service.PublishRefusal;
-import org.carrel.web.api.TokenRequest;
 
 /// Lets a publishing client sign in through the browser (docs/adr/0012):
 /// 1. The client sends a token and a public key, and receives the URL of a confirmation page.

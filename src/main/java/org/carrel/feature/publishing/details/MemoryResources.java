@@ -23,8 +23,8 @@ import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.jspecify.annotations.Nullable;
-/// Provides the REST endpoints for the memory limit of a published app.
 
+/// Provides the REST endpoints for the memory limit of a published app.
 public record MemoryResources(Publishing publishing, AppDetailsStore details, PublishingRules rules, Views views) {
     private static final String MEMORY = APP_PATH + "/memory";
 

@@ -1,6 +1,6 @@
 package org.carrel.feature.publishing.legacy;
 
-import static org.carrel.cluster.legacy.LegacyRights.confirmed;
+import static org.carrel.peer.legacy.LegacyRights.confirmed;
 
 import java.time.Instant;
 import java.util.HashMap;
@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.cluster.legacy.LegacyRights;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Right;
@@ -26,6 +25,7 @@ import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.AppRights;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.Variables;
+import org.carrel.peer.legacy.LegacyRights;
 
 /// Merges an app from an older node, which runs an earlier version of Carrel, into the local [AppRecord].
 ///

@@ -2,11 +2,11 @@ package org.carrel.feature.publishing.scaling;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeMessages;
-import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.RemoteNode;
-import org.carrel.cluster.transport.ErrorResponse;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeMessages;
+import org.carrel.peer.rpc.NodeProtocol;
+import org.carrel.peer.rpc.RemoteNode;
+import org.carrel.peer.transport.ErrorResponse;
 
 /// Calls the [ScalingPeer] of another gateway.
 public record RemoteScalingPeer(RemoteNode node) implements ScalingPeer {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+
 /// The times at which a schedule is due.
 ///
 /// `MINUTES` and `HOURLY` count elapsed time, so daylight saving time does not affect them. The other frequencies
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
 /// @param minutes for `MINUTES`, the interval; for `HOURLY`, the minute of the hour; otherwise the minute of the day
 /// @param days for `WEEKLY`, the ISO days of the week; for `MONTHLY`, the day of the month; otherwise empty
 /// @param zone an IANA time zone
-
 record Recurrence(Frequency frequency, int minutes, List<Integer> days, String zone) {
     /// How often a schedule repeats.
     enum Frequency {

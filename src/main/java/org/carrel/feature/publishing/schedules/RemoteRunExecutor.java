@@ -1,16 +1,16 @@
 package org.carrel.feature.publishing.schedules;
 
-import static org.carrel.cluster.rpc.NodeCall.AGENTS;
-import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
+import static org.carrel.peer.rpc.NodeCall.AGENTS;
+import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.RemoteNode;
 import org.carrel.feature.publishing.runs.RunExecutor;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeProtocol;
+import org.carrel.peer.rpc.RemoteNode;
 
 /// The calls with which a gateway uses the [RunExecutor] of another node.
 public record RemoteRunExecutor(RemoteNode node) implements RunExecutor {

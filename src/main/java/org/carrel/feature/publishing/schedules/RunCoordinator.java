@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.carrel.cluster.membership.Gateways;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
@@ -17,6 +16,7 @@ import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunHistory;
 import org.carrel.feature.publishing.runs.RunListener;
 import org.carrel.feature.publishing.runs.RunResult;
+import org.carrel.peer.membership.Gateways;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

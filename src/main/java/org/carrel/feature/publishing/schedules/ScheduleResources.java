@@ -20,8 +20,8 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
-/// The REST endpoints for an app's schedule and runs, for its owners and administrators.
 
+/// The REST endpoints for an app's schedule and runs, for its owners and administrators.
 record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster cluster) {
     private static final String SCHEDULE = APP_PATH + "/schedule";
     private static final String RUNS = APP_PATH + "/runs";

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.carrel.feature.publishing.schedules.Recurrence.Frequency;
 import org.jspecify.annotations.Nullable;
+
 /// A schedule in the REST API. Only the fields that the frequency needs may be present.
 /// @param frequency `minutes | hourly | daily | weekly | monthly`
 /// @param interval for `minutes`, the number of minutes between runs
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// @param weekdays for `weekly`, some of `mon` to `sun`
 /// @param day for `monthly`, the day of the month. A shorter month uses its last day
 /// @param zone an IANA time zone, such as `Europe/Paris`
-
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ScheduleSpec(
         String frequency,

@@ -17,8 +17,8 @@ import org.carrel.feature.publishing.model.AppDetails;
 import org.carrel.feature.publishing.model.AppDetails.Picture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-/// Stores the pictures and memory limits of published apps. Agents read the records too, because they apply the limit.
 
+/// Stores the pictures and memory limits of published apps. Agents read the records too, because they apply the limit.
 public final class AppDetailsStore {
     public static final RecordType<AppDetails> TYPE = RecordType.of(
                     "published-details", AppDetails.class, AppDetails::merged, 10 * PublishedApps.MAX_APPS)

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-/// The formats of an app's picture. SVG is not among them, because it can contain scripts.
 
+/// The formats of an app's picture. SVG is not among them, because it can contain scripts.
 public enum PictureFormat {
     PNG,
     JPEG,

@@ -1,22 +1,22 @@
 package org.carrel.feature.publishing.service;
 
-import static org.carrel.cluster.rpc.NodeCall.AGENTS;
-import static org.carrel.cluster.rpc.NodeCall.ANY;
-import static org.carrel.cluster.rpc.NodeCall.GATEWAYS;
+import static org.carrel.peer.rpc.NodeCall.AGENTS;
+import static org.carrel.peer.rpc.NodeCall.ANY;
+import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
-import org.carrel.cluster.rpc.NodeCall;
-import org.carrel.cluster.rpc.NodeProtocol;
-import org.carrel.cluster.rpc.NodeServer;
 import org.carrel.cluster.trust.Peer;
 import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.legacy.LegacyApp;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
+import org.carrel.peer.rpc.NodeCall;
+import org.carrel.peer.rpc.NodeProtocol;
+import org.carrel.peer.rpc.NodeServer;
 
 /// The calls between nodes that build published apps and transfer their files.
 public final class PublishingCalls {

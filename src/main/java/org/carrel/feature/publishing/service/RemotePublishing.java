@@ -3,13 +3,13 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.cluster.rpc.RemoteNode;
-import org.carrel.cluster.transport.ErrorResponse;
 import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.legacy.LegacyApp;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
+import org.carrel.peer.rpc.RemoteNode;
+import org.carrel.peer.transport.ErrorResponse;
 
 /// A client for the publishing service of another node.
 public record RemotePublishing(RemoteNode node) implements PublishService {

@@ -20,9 +20,9 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
+
 /// Counts an app's visits from the running sessions and the session history of all nodes. The usage ledger goes back
 /// further, but it knows an app only by its address, which another app can reuse.
-
 public record VisitReport(History history, CallCounter calls, InstantSource time) {
     static final int DAYS = 30;
 

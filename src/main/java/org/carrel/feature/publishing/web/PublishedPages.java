@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.web;
 
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.Me;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.Routes;
@@ -10,7 +11,6 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
-import org.carrel.web.api.Me;
 import org.carrel.web.page.PageFacts;
 import org.carrel.web.page.PageResponses;
 import org.carrel.web.page.PageRoutes;

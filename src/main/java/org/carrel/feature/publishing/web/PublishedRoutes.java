@@ -10,8 +10,8 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
-/// The parts that the REST routes of a published app have in common.
 
+/// The parts that the REST routes of a published app have in common.
 public final class PublishedRoutes {
     /// The parameter `{app}` is the app's GUID or its catalog ID.
     public static final String APP_PATH = PublishedResources.PUBLISHED + "/{app}";

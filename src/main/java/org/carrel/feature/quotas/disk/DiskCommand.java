@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiException;
 import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandErrorMessages;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
-import org.carrel.web.api.ApiClient;
-import org.carrel.web.api.ApiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

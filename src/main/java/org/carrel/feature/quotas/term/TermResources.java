@@ -3,6 +3,7 @@ package org.carrel.feature.quotas.term;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.file.OutgoingTransfer;
 import org.carrel.base.http.Answer;
@@ -10,7 +11,6 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.json.Json;
@@ -33,7 +34,6 @@ import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.Route;
 
 /// The assignments of an in-memory gateway. In every course, `lea` is the lecturer and `s1` is a student.

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.carrel.cluster.transport.StreamSocketAdapter;
+import org.carrel.peer.transport.StreamSocketAdapter;
 import org.carrel.session.kind.RawRserveClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -27,8 +27,8 @@ import org.carrel.support.FakeAgent;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.Stores;
 import org.carrel.web.rest.Route;
-/// The routes for the picture, memory, visits and downloads of the app in [FakePublishing].
 
+/// The routes for the picture, memory, visits and downloads of the app in [FakePublishing].
 public final class DetailsFixture {
     /// An image of one pixel.
     public static final byte[] PNG = Base64.getDecoder()

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.carrel.api.ApiProtocol;
 import org.carrel.auth.Signer;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.identity.UserStatuses;
@@ -39,7 +40,6 @@ import org.carrel.support.Stores;
 import org.carrel.support.TarGz;
 import org.carrel.support.TestClock;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.RestApiFixture;
 import org.carrel.web.rest.Route;
 

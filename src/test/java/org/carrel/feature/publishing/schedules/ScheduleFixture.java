@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.archive.ArchiveStore;
-import org.carrel.cluster.membership.Gateways;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.runs.Run;
@@ -23,14 +22,15 @@ import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.feature.publishing.service.PublishedAppStore;
+import org.carrel.peer.membership.Gateways;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
 import org.carrel.web.rest.Route;
+
 /// Gateways with real stores and coordinators, and with a simulated network and simulated jobs. They share one report,
 /// which ada owns.
-
 public final class ScheduleFixture {
     public static final String DAILY = "{\"frequency\":\"daily\",\"time\":\"07:30\",\"zone\":\"Europe/Paris\"}";
     public static final Run FINISHED_RUN = Run.of(

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.TestRequest;
-import org.carrel.web.api.ApiProtocol;
 import org.carrel.web.rest.RestApiFixture;
 import org.carrel.web.rest.Route;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,33 @@
+package org.carrel.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An app in the catalog that is visible to the caller.
+/// @param kind the kind of the app's sessions, or `machine` if each user gets a cloud instance instead of a session
+/// @param startUrl the URL at which a browser starts the app or returns to it
+/// @param available whether the app can currently be started on this cluster
+/// @param obstacle why the app is unavailable, and what to do about it
+/// @param logoUrl the URL of the app's logo, if any
+/// @param usualStartMs the median time that recent sessions took from the request until they were ready
+/// @param category the heading under which the app is listed, if any
+/// @param choices what the caller can select for a new session, such as the memory size; absent if there is nothing to
+///     select
+/// @param managed true if the caller can see who uses the app
+/// @param adminsEnter true if administrators can join the app's sessions without approval
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record AppInfo(
+        String id,
+        String kind,
+        String title,
+        String description,
+        String startUrl,
+        boolean available,
+        @Nullable String obstacle,
+        @Nullable String logoUrl,
+        @Nullable Long usualStartMs,
+        @Nullable String category,
+        @Nullable List<ChoiceInfo> choices,
+        @Nullable Boolean managed,
+        @Nullable Boolean adminsEnter) {}

@@ -1,0 +1,17 @@
+package org.carrel.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
+
+/// The status of a user who is waiting for a session.
+/// @param kind the reason code, as in `Problem.type`: `in-line`, `at-limit`, `looking`, `holder-silent`, `home-away` or
+///     `machine`
+/// @param sentence the reason as a human-readable message
+/// @param position the queue position; 1 is next
+/// @param expected the estimated remaining wait, if known
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record LineInfo(
+        String kind,
+        String sentence,
+        @Nullable Integer position,
+        @Nullable WaitInfo expected) {}

@@ -1,7 +1,0 @@
-package org.carrel.web.api;
-
-import java.time.Instant;
-
-/// The response to a successful re-authentication.
-/// @param confirmation the token to send in the `X-Carrel-Confirmation` header
-public record ConfirmationAnswer(String confirmation, Instant expires) {}

@@ -1,7 +1,0 @@
-package org.carrel.web.api;
-
-import org.jspecify.annotations.Nullable;
-
-/// An administrator's request to join another user's session.
-/// @param role `view` or `work`; defaults to `view`
-public record JoinRequestInfo(@Nullable String role) {}

@@ -1,7 +1,0 @@
-package org.carrel.web.api;
-
-import java.util.Map;
-
-/// The key-value metadata that is stored on a node.
-/// @param metadata at most 64 entries
-public record MetadataInfo(String node, Map<String, String> metadata) {}

@@ -1,5 +1,0 @@
-package org.carrel.web.api;
-
-/// The data of an event named `gone`. An ended session stays in the session lists for some time, and this event
-/// announces its removal.
-public record SessionGone(String id) {}

@@ -1,0 +1,130 @@
+package org.carrel.peer.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.carrel.peer.membership.MemberProcess.Line;
+import org.carrel.support.tier.LongScenario;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Tests membership with several JVMs on loopback addresses, which find each other through a peer list.
+@Tag("slow")
+class MembershipTest {
+    private static final int ROUNDS = Integer.getInteger("carrel.rounds", 1);
+
+    @Test
+    void nodes_with_a_peer_list_form_one_cluster_and_exchange_gossip() throws Exception {
+        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
+            List<MemberProcess> three =
+                    List.of(members.start(1, 1, 2, 3), members.start(2, 1, 2, 3), members.start(3, 1, 2, 3));
+            MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
+        }
+    }
+
+    @Test
+    void a_killed_node_is_detected_and_can_rejoin() throws Exception {
+        List<Long> seconds = new ArrayList<>();
+        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
+            List<MemberProcess> three =
+                    new ArrayList<>(List.of(members.start(1, 2, 3), members.start(2, 1, 3), members.start(3, 1, 2)));
+            MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
+            for (int round = 0; round < ROUNDS; round++) {
+                int victim = round % 3;
+                String name = three.get(victim).name;
+                TimeUnit.SECONDS.sleep(5); // Let the failure detectors collect heartbeat samples.
+                long killed = System.currentTimeMillis();
+                three.get(victim).kill();
+                for (MemberProcess other : three)
+                    if (other != three.get(victim)) {
+                        Line line = other.await(
+                                killed, it -> !it.state(name).startsWith("up"), MemberProcesses.TIMEOUT_SECONDS);
+                        other.await(
+                                killed, it -> it.state(name).equals("unreachable"), MemberProcesses.TIMEOUT_SECONDS);
+                        seconds.add(line.millis() - killed);
+                    }
+                three.set(victim, members.start(victim + 1, (victim + 1) % 3 + 1, (victim + 2) % 3 + 1));
+                MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
+            }
+        }
+        Collections.sort(seconds);
+        System.out.printf(
+                "kill -9 known after, ms: min %d, median %d, max %d of %d%n",
+                seconds.getFirst(), seconds.get(seconds.size() / 2), seconds.getLast(), seconds.size());
+        if (ROUNDS >= 6) {
+            assertThat(seconds.get(seconds.size() / 2)).isLessThanOrEqualTo(6_000);
+            assertThat(seconds.getLast()).isLessThanOrEqualTo(10_000);
+        }
+    }
+
+    @Test
+    void a_three_second_pause_does_not_make_a_node_suspect() throws Exception {
+        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
+            List<MemberProcess> three = List.of(members.start(1, 2, 3), members.start(2, 1, 3), members.start(3, 1, 2));
+            MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
+            for (int round = 0; round < ROUNDS; round++) {
+                TimeUnit.SECONDS.sleep(5);
+                long stopped = System.currentTimeMillis();
+                three.getFirst().pause(3);
+                TimeUnit.SECONDS.sleep(6);
+                for (MemberProcess member : three)
+                    assertThat(member.lines().stream().filter(line -> line.millis() >= stopped))
+                            .as(member.name)
+                            .isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void the_survivor_of_two_nodes_can_admit_a_third() throws Exception {
+        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
+            MemberProcess first = members.start(1);
+            first.await(0, Line::isMember, MemberProcesses.TIMEOUT_SECONDS);
+            MemberProcess second = members.start(2, 1);
+            MemberProcesses.awaitOneCluster(List.of(first, second), MemberProcesses.TIMEOUT_SECONDS);
+            first.kill();
+            second.await(0, line -> line.state("n1").equals("unreachable"), MemberProcesses.TIMEOUT_SECONDS);
+
+            MemberProcess third = members.start(3, 2);
+            second.await(0, line -> line.state("n3").equals("up"), MemberProcesses.TIMEOUT_SECONDS);
+            third.await(0, line -> line.isMember() && line.state("n2").equals("up"), MemberProcesses.TIMEOUT_SECONDS);
+            assertThat(second.last().state("n1")).isEqualTo("unreachable");
+
+            assertThat(second.forget("n3")).isEqualTo("Reachable");
+            assertThat(second.forget("n1")).isEqualTo("Done");
+            second.await(0, line -> line.state("n1").equals("absent"), MemberProcesses.TIMEOUT_SECONDS);
+            third.await(0, line -> line.state("n1").equals("absent"), MemberProcesses.TIMEOUT_SECONDS);
+        }
+    }
+
+    @Test
+    void a_stopped_node_leaves_gracefully() throws Exception {
+        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
+            List<MemberProcess> two = List.of(members.start(1, 2), members.start(2, 1));
+            MemberProcesses.awaitOneCluster(two, MemberProcesses.TIMEOUT_SECONDS);
+            two.getFirst().stop();
+            two.getLast().await(0, line -> line.state("n1").equals("absent"), MemberProcesses.TIMEOUT_SECONDS);
+            assertThat(two.getLast().lines()).noneMatch(line -> line.state("n1").equals("unreachable"));
+        }
+    }
+
+    /// In CI, only `MembershipRunTest` covers this case, because a node that cannot leave cleanly takes 30 seconds
+    /// to exit.
+    @Test
+    @LongScenario("membership")
+    void a_node_can_leave_while_another_node_is_unreachable() throws Exception {
+        try (MemberProcesses members = new MemberProcesses(MemberProcesses.LOOPBACK, false)) {
+            List<MemberProcess> three = List.of(members.start(1, 2, 3), members.start(2, 1, 3), members.start(3, 1, 2));
+            MemberProcesses.awaitOneCluster(three, MemberProcesses.TIMEOUT_SECONDS);
+            MemberProcess witness = three.get(1);
+            three.getFirst().kill();
+            witness.await(0, line -> line.state("n1").equals("unreachable"), MemberProcesses.TIMEOUT_SECONDS);
+            three.getLast().stop();
+            witness.await(0, line -> line.state("n3").equals("absent"), MemberProcesses.TIMEOUT_SECONDS);
+            assertThat(witness.last().state("n1")).isEqualTo("unreachable");
+        }
+    }
+}
