@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
+import org.carrel.base.LoopFailures;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.Role;
@@ -25,6 +26,7 @@ import org.carrel.launch.engine.EngineLauncher;
 import org.carrel.peer.legacy.LegacyGrants;
 import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.peer.transport.FrontTunnels;
+import org.carrel.server.health.LoopAlerts;
 import org.carrel.server.health.SettingsMismatchAlerts;
 import org.carrel.server.metrics.TrafficGauges;
 import org.carrel.server.users.GatewayUsers;
@@ -81,9 +83,10 @@ public final class Server implements AutoCloseable {
         this.settingsMapping = new SettingsMapping(settings);
         Thread.ofPlatform().daemon().name("gateway-ahead").start(Gateway::preload);
         List<ListeningSocket> unclaimed = new ArrayList<>(listening);
-        try {
+        try (var _ = LoopFailures.openScope()) {
             node = new NodeContext(
                     settings, configuration, kinds, launchers, features.engine(settings), clusterKey, closer);
+            node.extensions.provide(AlertSource.class, new LoopAlerts(LoopFailures.current()::list));
             revisionFailure = node.revisions.startFailure();
             NodeProtocol protocol = new NodeProtocol();
             SettingsMismatchAlerts.addTo(protocol);

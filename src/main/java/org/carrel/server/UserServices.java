@@ -26,7 +26,7 @@ import org.carrel.auth.registry.UserRegistry;
 import org.carrel.auth.registry.UserService;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
@@ -163,7 +163,7 @@ public final class UserServices {
     void monitorSessions(NodeContext node, ClusterServices cluster, Views sessions) {
         node.extensions.provide(GatewayUsers.class, GatewayUsers.local(directory));
         Gateways gateways = new Gateways(node.settings.node().name(), cluster::isGateway, cluster.views);
-        OnDemandLoop loop = node.closer.add(new OnDemandLoop(
+        Loop loop = node.closer.add(Loop.onDemand(
                 "session-users",
                 UsersFile.POLL_INTERVAL,
                 new SessionUserMonitor(sessions, this::isInDoubt, gateways, cluster.nodes, remoteStatuses, node.time)));

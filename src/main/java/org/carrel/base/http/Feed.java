@@ -2,6 +2,7 @@ package org.carrel.base.http;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.carrel.base.Trigger;
 
 /// A stream of values with a single reader, which must close it. Closing the feed wakes a waiting reader.
 public interface Feed<T> extends AutoCloseable {
@@ -10,6 +11,14 @@ public interface Feed<T> extends AutoCloseable {
     Optional<T> next(Duration timeout) throws InterruptedException;
 
     boolean ended();
+
+    /// Makes a loop wait for the next value, which is discarded. The loop ends with this feed.
+    default Trigger trigger(Duration timeout) {
+        return new Trigger.Event(() -> {
+            next(timeout);
+            return !ended();
+        });
+    }
 
     @Override
     void close();

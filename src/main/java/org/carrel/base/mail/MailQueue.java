@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ public final class MailQueue implements Mailer, AlertSource, AutoCloseable {
     private final InstantSource time;
     private final MailPace pace;
     private final Map<Priority, Map<Object, Entry>> waiting = new EnumMap<>(Priority.class);
-    private final OnDemandLoop loop = new OnDemandLoop("mail", CHECK_INTERVAL, this::sendDue);
+    private final Loop loop = Loop.onDemand("mail", CHECK_INTERVAL, this::sendDue);
     private volatile Optional<Dropped> lastDropped = Optional.empty();
 
     private record Dropped(Alert alert, Instant shownUntil) {}

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
-import org.carrel.base.PeriodicTask;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.config.Settings;
@@ -75,13 +76,13 @@ public final class AcmeFeature implements Feature {
             NodeContext node, RunningNode running, CertificateOrders orders, AutomaticCertificate certificate) {
         RenewalScheduler scheduler =
                 new RenewalScheduler(orders, certificate, running.cluster().gateways()::reachable);
-        PeriodicTask checks = node.closer.add(
-                new PeriodicTask("certificate-renewal", "check the TLS certificate", CHECK_INTERVAL, () -> {
-                    certificate.refresh();
-                    scheduler.orderIfDue();
-                }));
-        checks.startAfter(running.awaitSharedState());
-        running.web().addRoutes(new CertificateResources(Optional.of(scheduler), checks::runSoon, node.audit).routes());
+        Loop checks = Loop.every("certificate-orders", CHECK_INTERVAL, () -> {
+            certificate.refresh();
+            scheduler.orderIfDue();
+        });
+        node.closer.add(() -> checks.close(Loop.SHORT_CLOSE_TIMEOUT));
+        checks.onPlatformThread().startAfter(Trigger.event(running.awaitSharedState()));
+        running.web().addRoutes(new CertificateResources(Optional.of(scheduler), checks::request, node.audit).routes());
         running.sessions()
                 .metrics
                 .gauge(

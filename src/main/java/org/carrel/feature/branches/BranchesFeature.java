@@ -6,7 +6,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.base.AlertSource;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.trust.Role;
@@ -69,7 +69,7 @@ public final class BranchesFeature implements Feature {
 
     private static void follow(NodeContext node, RunningNode running, BranchFollower follower) {
         AtomicBoolean isFirstRun = new AtomicBoolean(true);
-        OnDemandLoop loop = node.closer.add(new OnDemandLoop("branches", RETRY_INTERVAL, () -> {
+        Loop loop = node.closer.add(Loop.onDemand("branches", RETRY_INTERVAL, () -> {
             // A new gateway must not choose a commit before it has received the cluster's choice.
             if (isFirstRun.getAndSet(false)) running.awaitSharedState().run();
             if (node.store.isGateway()) follower.advance();

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.RightsByName;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -130,7 +130,7 @@ public final class CoursesFeature implements Feature {
 
     private static void emptyDeletedGroups(NodeContext node, RunningNode running, ReplicatedMap<CourseRecord> courses) {
         DeletedCourseGroups task = new DeletedCourseGroups(node.users.administration, running.cluster()::isGateway);
-        OnDemandLoop loop = node.closer.add(new OnDemandLoop("course-groups", Duration.ofSeconds(5), task));
+        Loop loop = node.closer.add(Loop.onDemand("course-groups", Duration.ofSeconds(5), task));
         task.subscribe(courses, node.users.registry.records(), loop::request);
     }
 
@@ -144,7 +144,7 @@ public final class CoursesFeature implements Feature {
                 AccountStarts.DEFAULT_TIMEOUT);
         EarlyEditors editors = new EarlyEditors(
                 courses, node.apps.catalog(), starts, running.web().history, running.placements()::isLeadingGateway);
-        OnDemandLoop loop = node.closer.add(new OnDemandLoop("course-editors", EarlyEditors.CHECK_INTERVAL, editors));
+        Loop loop = node.closer.add(Loop.onDemand("course-editors", EarlyEditors.CHECK_INTERVAL, editors));
         records.subscribe((_, record) -> {
             if (record.editors().value()) loop.request();
         });

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.RandomBytes;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.History;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// @param catalog the apps, with the access that courses add
 /// @param isLeading whether this gateway is the one that starts editors
 record EarlyEditors(Courses courses, AppCatalog catalog, Starts starts, History history, BooleanSupplier isLeading)
-        implements OnDemandLoop.Task {
+        implements Loop.Backlog {
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Logger log = LoggerFactory.getLogger(EarlyEditors.class);

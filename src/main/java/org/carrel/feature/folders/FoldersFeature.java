@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.RightsByName;
 import org.carrel.base.AlertSource;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -68,7 +68,7 @@ public final class FoldersFeature implements Feature {
                 name -> settings.get().stream().anyMatch(it -> it.uploaders().contains(name)));
         return running -> {
             Agent agent = running.sessions().agent;
-            OnDemandLoop checks = node.closer.add(new OnDemandLoop(
+            Loop checks = node.closer.add(Loop.onDemand(
                     "folder-members",
                     MEMBERSHIP_CHECK_INTERVAL,
                     () -> grants.enforce(
@@ -76,19 +76,19 @@ public final class FoldersFeature implements Feature {
                             id -> agent.current().session(id),
                             agent::stop)));
             grants.subscribe(checks::request);
-            OnDemandLoop storage = node.closer.add(new OnDemandLoop(
+            Loop storage = node.closer.add(Loop.onDemand(
                     "folder-storage",
                     STORAGE_CHECK_INTERVAL,
                     () -> monitor.update(running.cluster().views.current())));
             node.apps.configured.onReload(storage::request);
             storage.request();
             if (monitor.storesFolders()) {
-                OnDemandLoop deletions = node.closer.add(
-                        new OnDemandLoop("folder-deletions", DELETION_RETRY_INTERVAL, deleted::setAsideUnprotected));
+                Loop deletions = node.closer.add(
+                        Loop.onDemand("folder-deletions", DELETION_RETRY_INTERVAL, deleted::setAsideUnprotected));
                 node.users.registry.onChange(deletions::request);
                 deletions.request();
-                OnDemandLoop downloads =
-                        node.closer.add(new OnDemandLoop("folder-downloads", DOWNLOAD_RETRY_INTERVAL, copies::update));
+                Loop downloads =
+                        node.closer.add(Loop.onDemand("folder-downloads", DOWNLOAD_RETRY_INTERVAL, copies::update));
                 contents.subscribe((_, _) -> downloads.request());
             }
             running.web()

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
-import org.carrel.base.PeriodicTask;
+import org.carrel.base.Loop;
 import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ final class PruneGuard implements AutoCloseable {
     private final NamespaceApi api;
     private final String podSelector;
     private final String claimSelector;
-    private final PeriodicTask task;
+    private final Loop task;
     /// The path of one claim without protection. The Role of 0.10.0 cannot list claims, so this claim stands for all.
     private final AtomicReference<@Nullable String> sample = new AtomicReference<>();
 
@@ -43,13 +43,13 @@ final class PruneGuard implements AutoCloseable {
         this.api = api;
         podSelector = PodNames.NODE_LABEL + "=" + node;
         claimSelector = pairs(PodNames.standardLabels(installation, "home"), ",");
-        task = new PeriodicTask("prune-guard", "protect homes and pods from pruning", interval, this::protectAll);
+        task = Loop.every("prune-guard", interval, this::protectAll).onPlatformThread();
         task.start();
     }
 
     /// Takes note of an existing claim that a session is about to use. This method does not block.
     void inspect(JsonNode claim) {
-        if (remember(claim)) task.runSoon();
+        if (remember(claim)) task.request();
     }
 
     /// @return whether the claim is the first one found without protection
@@ -127,6 +127,6 @@ final class PruneGuard implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        task.close(Loop.SHORT_CLOSE_TIMEOUT);
     }
 }

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.config.OutdatedSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Marks the settings that are outdated while this node does not use the current revision (docs/adr/0094). This task
 /// has its own thread, because `RevisionFollower` may be waiting for a download.
-final class LagMonitor implements OnDemandLoop.Task {
+final class LagMonitor implements Loop.Backlog {
     private static final Logger log = LoggerFactory.getLogger(LagMonitor.class);
 
     /// An ordinary switch must not disconnect anybody.

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.api.RevisionStatus;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.archive.ArchiveRefusal;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.cluster.view.Views;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Switches this node to the current revision, and reports the result. Only one thread runs this task.
-final class RevisionFollower implements OnDemandLoop.Task {
+final class RevisionFollower implements Loop.Backlog {
     static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     private static final Logger log = LoggerFactory.getLogger(RevisionFollower.class);

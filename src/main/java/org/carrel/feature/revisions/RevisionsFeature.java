@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.trust.ClusterKey;
@@ -44,12 +44,12 @@ public final class RevisionsFeature implements Feature {
         node.extensions.provide(ActiveRevisions.class, records);
         return running -> {
             ContentFetcher fetcher = new ContentFetcher(store, running.cluster());
-            OnDemandLoop loop = node.closer.add(new OnDemandLoop(
+            Loop loop = node.closer.add(Loop.onDemand(
                     "revisions",
                     RevisionFollower.RETRY_INTERVAL,
                     new RevisionFollower(node, records, fetcher, running.sessions().agent)));
             records.subscribe(loop::request);
-            OnDemandLoop lag = node.closer.add(new OnDemandLoop(
+            Loop lag = node.closer.add(Loop.onDemand(
                     "revision-lag",
                     RevisionFollower.RETRY_INTERVAL,
                     new LagMonitor(new NodeLag(node, records, fetcher), node.time)));

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Gatherers;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.peer.rpc.NodeMessages.LeaseUse;
 import org.carrel.peer.transport.PeerCalls;
 import org.carrel.session.access.Lease;
@@ -35,7 +35,7 @@ final class LeaseReporter implements AutoCloseable {
 
     private final PeerCalls calls;
     private final Map<SocketAddress, Set<RemoteLease>> byPeer = new ConcurrentHashMap<>();
-    private final Map<SocketAddress, OnDemandLoop> reporters = new ConcurrentHashMap<>();
+    private final Map<SocketAddress, Loop> reporters = new ConcurrentHashMap<>();
     private final Set<SocketAddress> failing = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
@@ -49,7 +49,7 @@ final class LeaseReporter implements AutoCloseable {
         RemoteLease lease = new RemoteLease(name, request);
         byPeer.computeIfAbsent(peer, it -> ConcurrentHashMap.newKeySet()).add(lease);
         reporters
-                .computeIfAbsent(peer, it -> new OnDemandLoop("lease-reports", Duration.ZERO, () -> report(it)))
+                .computeIfAbsent(peer, it -> Loop.onDemand("lease-reports", Duration.ZERO, () -> report(it)))
                 .request();
         return lease;
     }
@@ -113,7 +113,7 @@ final class LeaseReporter implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        reporters.values().forEach(OnDemandLoop::close);
+        reporters.values().forEach(Loop::close);
     }
 
     /// A lease, with the activity that has not been reported yet.

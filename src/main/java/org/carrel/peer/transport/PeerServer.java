@@ -27,7 +27,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.Role;
@@ -68,8 +68,7 @@ public final class PeerServer implements AutoCloseable {
     final Optional<JoinServer> joins;
     final Map<NodeId, Integer> connectionsByPeer = new ConcurrentHashMap<>();
     final Set<SessionStream> open = ConcurrentHashMap.newKeySet();
-    private final OnDemandLoop accessChecks =
-            new OnDemandLoop("peer-access-checks", Duration.ofSeconds(1), this::recheckAccess);
+    private final Loop accessChecks = Loop.onDemand("peer-access-checks", Duration.ofSeconds(1), this::recheckAccess);
     private final Views views;
     private final MultiThreadIoEventLoopGroup group;
     private final Channel listener;

@@ -10,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.LoopFailures;
 import org.carrel.base.ProgramVersion;
 import org.carrel.base.Threads;
 import org.carrel.cluster.trust.ClusterKey;
@@ -135,7 +136,8 @@ public final class ServerProcess {
             Threads.runUntilInterrupted(done::await); // The JVM exits as soon as its shutdown hooks return.
         });
         List<ListeningSocket> listening = StartupChecks.bindPrivilegedPorts(settings, from.listeners());
-        try (PrivilegedStartup launchers = PrivilegedStartup.start(preloader, settings, lifecycle.uids(settings));
+        try (var _ = LoopFailures.openScope();
+                PrivilegedStartup launchers = PrivilegedStartup.start(preloader, settings, lifecycle.uids(settings));
                 HeapTrimmer _ = HeapTrimmer.start()) {
             lifecycle.opening();
             Optional<ClusterKey> clusterKey = ClusterServices.loadKey(settings);

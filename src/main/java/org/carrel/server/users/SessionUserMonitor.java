@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cluster.FileUsers;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
@@ -32,7 +32,7 @@ public record SessionUserMonitor(
         Nodes nodes,
         RemoteUserStatuses statuses,
         InstantSource time)
-        implements OnDemandLoop.Task {
+        implements Loop.Backlog {
     private static final Logger log = LoggerFactory.getLogger(SessionUserMonitor.class);
 
     @Override

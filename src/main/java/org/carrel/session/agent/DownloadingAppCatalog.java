@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.config.catalog.ForwardingAppCatalog;
@@ -83,7 +83,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
 
     private final Semaphore downloadPermits = new Semaphore(MAX_CONCURRENT_DOWNLOADS, true);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final OnDemandLoop checks = new OnDemandLoop("app-sources", CHECK_INTERVAL, this::checkAll);
+    private final Loop checks = Loop.onDemand("app-sources", CHECK_INTERVAL, this::checkAll);
 
     /// The download state of one app on this machine.
     /// @param wanted the source that the settings specify

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cluster.view.ViewFollower;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -42,7 +42,7 @@ final class WorkingCopyMonitor implements AlertSource, AutoCloseable {
     private final AppCatalog catalog;
     private final AppFileListings listings;
     private final Map<AppId, Comparison> comparisons = new ConcurrentHashMap<>();
-    private final OnDemandLoop checks = new OnDemandLoop("agent working copies", CHECK_INTERVAL, this::checkAll);
+    private final Loop checks = Loop.onDemand("agent working copies", CHECK_INTERVAL, this::checkAll);
     private volatile Map<AppId, SessionRecord> oldestByApp = Map.of();
     private volatile Optional<ViewFollower> follower = Optional.empty();
 

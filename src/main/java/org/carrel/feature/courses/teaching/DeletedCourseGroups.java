@@ -6,14 +6,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.carrel.auth.registry.UserService;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.feature.courses.model.CourseRecord;
 
 /// Empties the groups of deleted courses. A student can join while another node deletes the course, and earlier
 /// versions of Carrel leave the group behind. The stored groups are corrected, so that those versions follow too.
-public final class DeletedCourseGroups implements OnDemandLoop.Task {
+public final class DeletedCourseGroups implements Loop.Backlog {
     private final Set<String> groups = ConcurrentHashMap.newKeySet();
     private final UserService users;
     private final BooleanSupplier isGateway;

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.ClientLogins;
 import org.carrel.auth.identity.UserStatuses;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.cluster.view.Views;
@@ -80,7 +80,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
     private final Map<EventExecutor, SessionConnector> connectors = new ConcurrentHashMap<>();
     private final Map<FrontSpec, String> lastErrors = new HashMap<>();
     private final BiConsumer<AppId, FrontCounts> onCountersCreated;
-    private final OnDemandLoop refreshes = new OnDemandLoop("fronts", REFRESH_INTERVAL, this::refresh);
+    private final Loop refreshes = Loop.onDemand("fronts", REFRESH_INTERVAL, this::refresh);
     private Optional<Loops> loops = Optional.empty();
 
     /// The dependencies for authenticating clients that are not trusted by IP address.

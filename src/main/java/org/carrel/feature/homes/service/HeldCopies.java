@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
-import org.carrel.base.PeriodicTask;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.domain.home.HomeLabel;
@@ -127,7 +127,7 @@ final class HeldCopies {
     }
 
     private void queue(Replicator replicator, StoredCopy held, Owner recipient, NodeName home) {
-        PeriodicTask.Task sendBack = () -> {
+        Loop.Task sendBack = () -> {
             replicator.sendBack(held, recipient, home);
             parts.copies().relabel(held, HomeLabel.NONE);
             failures.remove(recipient);
@@ -135,7 +135,7 @@ final class HeldCopies {
         replicator.queue().add(recipient, Threads.untilInterrupted(() -> attempt(recipient, sendBack)));
     }
 
-    private void attempt(Owner recipient, PeriodicTask.Task task) throws InterruptedException {
+    private void attempt(Owner recipient, Loop.Task task) throws InterruptedException {
         try {
             task.run();
         } catch (IOException | RuntimeException failed) {

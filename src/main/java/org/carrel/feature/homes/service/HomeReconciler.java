@@ -16,7 +16,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.PeriodicTask;
+import org.carrel.base.Loop;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.home.HomeLabel;
@@ -58,7 +58,7 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
     private final Parts parts;
     private final HeldCopies held;
 
-    private final PeriodicTask rounds;
+    private final Loop rounds;
     private final HomeProblems failures = new HomeProblems();
     private final Map<AccountId, Instant> unknownSince = new HashMap<>();
     /// The account that owned each home directory at startup, before this node synchronized with the cluster. Only
@@ -86,12 +86,12 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
         this.parts = parts;
         this.held = new HeldCopies(parts);
         this.ownersAtStart = local.map(LocalHomes::ownersAtStart).orElse(Map.of());
-        this.rounds = new PeriodicTask("homes", "check the owners of home directories", interval, this::runRound);
+        this.rounds = Loop.every("homes", interval, this::runRound).onPlatformThread();
     }
 
     public void start() {
-        owners.accounts().onChange(rounds::runSoon);
-        local.map(LocalHomes::registry).ifPresent(registry -> registry.onChange(rounds::runSoon));
+        owners.accounts().onChange(rounds::request);
+        local.map(LocalHomes::registry).ifPresent(registry -> registry.onChange(rounds::request));
         rounds.start();
     }
 
@@ -199,6 +199,6 @@ public final class HomeReconciler implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        rounds.close();
+        rounds.close(Loop.SHORT_CLOSE_TIMEOUT);
     }
 }

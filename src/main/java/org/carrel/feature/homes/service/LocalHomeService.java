@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.base.file.OutgoingTransfer;
 import org.carrel.cluster.Nodes;
@@ -65,7 +65,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     private final Map<Owner, Move> moves = new LinkedHashMap<>();
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             task -> Thread.ofPlatform().daemon().name("home-watch").unstarted(task));
-    private final OnDemandLoop moveChecks = new OnDemandLoop("home-moves", Duration.ofSeconds(5), () -> {
+    private final Loop moveChecks = Loop.onDemand("home-moves", Duration.ofSeconds(5), () -> {
         cancelAbandonedMoves();
         return !homeArchives.isEmpty();
     });

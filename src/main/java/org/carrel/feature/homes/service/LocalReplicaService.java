@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.PeriodicTask;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
@@ -73,7 +73,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     private final long bytesPerSecond;
     private final Views views;
     private final InstantSource time;
-    private final PeriodicTask pruning;
+    private final Loop pruning;
     private final Map<String, IncomingReplica> transfers = new ConcurrentHashMap<>();
     private final Set<Owner> restoring = ConcurrentHashMap.newKeySet();
     /// The users whose replica verification failed during the last transfer.
@@ -105,7 +105,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         this.views = views;
         this.time = time;
         this.divergedCopies = new DivergedCopyReceiver(registry, copies, files, list, bytesPerSecond, time, additions);
-        this.pruning = new PeriodicTask("snapshots", "delete old snapshots", PRUNE_EVERY, stored::pruneAll);
+        this.pruning = Loop.every("snapshots", PRUNE_EVERY, stored::pruneAll).onPlatformThread();
     }
 
     /// @param localAlerts this node's alerts, which other nodes show to their administrators; must not block
@@ -349,7 +349,7 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     /// Cancels the incoming transfers, and waits briefly until they no longer touch the replicas.
     @Override
     public void close() {
-        pruning.close();
+        pruning.close(Loop.SHORT_CLOSE_TIMEOUT);
         transfers.values().forEach(IncomingReplica::close);
         Threads.runUntilInterrupted(() -> {
             for (IncomingReplica one : transfers.values()) one.cancel(CLOSE_TIMEOUT);

@@ -16,7 +16,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.base.BulkInputStream;
 import org.carrel.base.BytePipe;
-import org.carrel.base.PeriodicTask;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -58,7 +58,7 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
 
     private final Parts parts;
     private final StoredReplicas stored;
-    private final PeriodicTask rounds;
+    private final Loop rounds;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final HomeProblems failures = new HomeProblems();
 
@@ -77,11 +77,8 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
                         parts.files(),
                         new ReplicaList(directory.resolve("replicas")),
                         parts.time()));
-        this.rounds = new PeriodicTask(
-                "local-snapshots",
-                "take snapshots of home directories",
-                Replicator.interval(parts.limits()),
-                this::runRound);
+        this.rounds = Loop.every("local-snapshots", Replicator.interval(parts.limits()), this::runRound)
+                .onPlatformThread();
     }
 
     public void start() {
@@ -202,6 +199,6 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
     @Override
     public void close() {
         isStarted.set(true);
-        rounds.close();
+        rounds.close(Loop.SHORT_CLOSE_TIMEOUT);
     }
 }

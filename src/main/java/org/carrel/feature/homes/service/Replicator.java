@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.PeriodicTask;
+import org.carrel.base.Loop;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -65,7 +65,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
     private final ReplicaSurvey survey;
     private final HomeRecovery recovery;
     private final ReplicaUpdates updates;
-    private final PeriodicTask rounds;
+    private final Loop rounds;
     private final Set<Contact> asked = ConcurrentHashMap.newKeySet();
     /// The beginning of the current period in which some session has always been starting. Empty if no session is
     /// starting.
@@ -99,8 +99,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
         this.survey = new ReplicaSurvey(homes.me(), nodes);
         this.recovery = new HomeRecovery(homes, localReplicas, survey, me, views, nodes);
         this.updates = new ReplicaUpdates(homes, copies, sender, survey, limits.interval(), nodes, time);
-        this.rounds = new PeriodicTask(
-                "replicas", "check the replicas of home directories", interval(limits), this::runRound);
+        this.rounds = Loop.every("replicas", interval(limits), this::runRound).onPlatformThread();
         homes.gate().checkWith(new Checker());
     }
 
@@ -125,7 +124,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
 
         @Override
         public void checkSoon() {
-            rounds.runSoon();
+            rounds.request();
         }
     }
 
@@ -265,7 +264,7 @@ public final class Replicator implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        rounds.close();
+        rounds.close(Loop.SHORT_CLOSE_TIMEOUT);
         updates.close();
     }
 }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -42,7 +42,7 @@ public final class OutputFiles implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OutputFiles.class);
 
     private final Parts parts;
-    private final OnDemandLoop loop = new OnDemandLoop("run-outputs", LOOP_INTERVAL, this::update);
+    private final Loop loop = Loop.onDemand("run-outputs", LOOP_INTERVAL, this::update);
     /// The archives of each app's runs, by GUID.
     private final Map<String, Set<Digest>> needed = new ConcurrentHashMap<>();
     private final Set<Digest> dropped = ConcurrentHashMap.newKeySet();

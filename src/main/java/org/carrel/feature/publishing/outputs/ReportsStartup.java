@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.identity.ConfirmedAddresses;
 import org.carrel.auth.registry.UserRegistry;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.http.Routes;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.publishing.runs.RunListener;
@@ -52,7 +52,7 @@ public final class ReportsStartup {
     }
 
     private static void eraseWithUsers(NodeContext node, ReportAddresses addresses) {
-        OnDemandLoop eraser = node.closer.add(new OnDemandLoop("report-addresses", ERASE_RETRY_INTERVAL, () -> {
+        Loop eraser = node.closer.add(Loop.onDemand("report-addresses", ERASE_RETRY_INTERVAL, () -> {
             addresses.eraseRemoved();
             return false;
         }));

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.SessionTable;
 import org.carrel.domain.machine.NodeName;
@@ -36,7 +36,7 @@ public final class ScalingLoop implements ScalingPeer, AutoCloseable {
     private final Gateways gateways;
     private final PlacedProcesses processes;
     private final Coordinator coordinator;
-    private final OnDemandLoop loop = new OnDemandLoop("api-scaling", MIN_PAUSE, this::run);
+    private final Loop loop = Loop.onDemand("api-scaling", MIN_PAUSE, this::run);
     private final BlockingQueue<Boolean> requests = new ArrayBlockingQueue<>(1);
     private volatile boolean hasSharedState;
     private boolean isCoordinating;

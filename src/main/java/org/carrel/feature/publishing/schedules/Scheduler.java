@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 
 /// Calls the [RunCoordinator] of each app that has a schedule or a run in progress. Each such app has a virtual thread,
@@ -16,7 +16,7 @@ final class Scheduler implements AutoCloseable {
     private final Schedules schedules;
     private final Function<String, RunCoordinator> coordinators;
     private final Threads.Work awaitSharedState;
-    private final Map<String, OnDemandLoop> loops = new HashMap<>();
+    private final Map<String, Loop> loops = new HashMap<>();
     private volatile boolean hasSharedState;
     private boolean isClosed;
 
@@ -37,9 +37,9 @@ final class Scheduler implements AutoCloseable {
             loops.computeIfAbsent(guid, this::createLoop).request();
     }
 
-    private OnDemandLoop createLoop(String guid) {
+    private Loop createLoop(String guid) {
         RunCoordinator coordinator = coordinators.apply(guid);
-        return new OnDemandLoop("schedule", CHECK_INTERVAL, () -> {
+        return Loop.onDemand("schedule", CHECK_INTERVAL, () -> {
             if (!hasSharedState) awaitSharedState.run();
             hasSharedState = true;
             // Check this first, so that the coordinator gets one more round after the app has been deleted.
@@ -51,11 +51,11 @@ final class Scheduler implements AutoCloseable {
 
     @Override
     public void close() {
-        List<OnDemandLoop> open;
+        List<Loop> open;
         synchronized (this) {
             isClosed = true;
             open = List.copyOf(loops.values());
         }
-        open.forEach(OnDemandLoop::close);
+        open.forEach(Loop::close);
     }
 }

@@ -3,7 +3,7 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -19,7 +19,7 @@ public final class UploadedFiles implements AutoCloseable {
     private final AppDetailsStore details;
     private final ArchiveStore archives;
     private final PublishPeers others;
-    private final OnDemandLoop loop = new OnDemandLoop("published-uploads", RETRY_INTERVAL, this::fetchAll);
+    private final Loop loop = Loop.onDemand("published-uploads", RETRY_INTERVAL, this::fetchAll);
 
     public UploadedFiles(PublishedAppStore apps, AppDetailsStore details, ArchiveStore archives, PublishPeers others) {
         this.apps = apps;

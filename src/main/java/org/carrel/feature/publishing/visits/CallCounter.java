@@ -7,7 +7,7 @@ import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import org.carrel.base.OnDemandLoop;
+import org.carrel.base.Loop;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.feature.publishing.service.PerAppRecords;
 import org.slf4j.Logger;
@@ -21,7 +21,7 @@ public final class CallCounter implements AutoCloseable {
     private final PerAppRecords<DailyCalls> records;
     private final InstantSource time;
     private final Map<String, LongAdder> unsaved = new ConcurrentHashMap<>();
-    private final OnDemandLoop saver = new OnDemandLoop("published-calls", Duration.ofMinutes(1), this::save);
+    private final Loop saver = Loop.onDemand("published-calls", Duration.ofMinutes(1), this::save);
     private volatile boolean isSaveRequested;
 
     public CallCounter(PerAppRecords<DailyCalls> records, InstantSource time) {
