@@ -2,6 +2,7 @@ package org.carrel.base;
 
 import java.util.Locale;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 
 /// A problem that needs an administrator's attention. Create alerts with an [AlertType].
 /// @param message describes the problem

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert.Severity;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// Declares one kind of alert, as a constant next to the code that detects the problem. The English text is only here.
@@ -43,8 +44,8 @@ public record AlertType(
         for (int i = 0; i < namesAndValues.length; i += 2)
             values.put(String.valueOf(namesAndValues[i]), truncate(String.valueOf(namesAndValues[i + 1])));
         return new Alert(
-                Message.of(key, what, values),
-                Message.of(key + ".next", next, values).text(),
+                Message.fill(key, what, values),
+                Message.fill(key + ".next", next, values).text(),
                 severity,
                 subject.stream().map(values::get).collect(Collectors.joining(" ")),
                 isClusterWide);

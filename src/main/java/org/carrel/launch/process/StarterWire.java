@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.Alert;
-import org.carrel.base.Message;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
@@ -666,7 +666,7 @@ final class StarterWire {
     }
 
     private static Alert alert(ByteBuffer in) throws IOException {
-        Message message = new Message(text(in), map(in), text(in));
+        Message message = new Message(text(in), map(in), Map.of(), text(in));
         return new Alert(message, text(in), readEnum(in, Alert.Severity.values()), text(in), readBoolean(in));
     }
 

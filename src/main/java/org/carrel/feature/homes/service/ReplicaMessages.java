@@ -8,11 +8,11 @@ import java.util.Optional;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.Message;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +111,7 @@ public final class ReplicaMessages {
         Alert alert() {
             if (details == null) return FROM_EARLIER_VERSION.with("what", what, "next", next);
             return new Alert(
-                    new Message(details.key(), details.values(), what),
+                    new Message(details.key(), details.values(), Map.of(), what),
                     next,
                     Alert.Severity.of(details.severity()),
                     details.subject(),

@@ -1,0 +1,2 @@
+/// Sentences that pages can translate. Start with `Message`.
+package org.carrel.domain.text;
