@@ -48,7 +48,9 @@ class ArchitectureTest {
         peer/legacy: SHARED cluster/store cluster/trust auth
         peer/rpc: SHARED cluster/store cluster/trust peer/transport peer/legacy
         launch: SHARED
-        launch/process: SHARED launch launch/inside
+        launch/protocol: domain base launch
+        launch/root: SHARED launch launch/inside launch/protocol
+        launch/process: SHARED launch launch/inside launch/protocol launch/root
         launch/docker: SHARED launch
         launch/inside:
         launch/engine: SHARED launch launch/inside cluster/trust
@@ -99,7 +101,7 @@ class ArchitectureTest {
     void the_privileged_starter_uses_only_logging_and_json_libraries() throws IOException {
         Map<String, ClassModel> unvisited = new TreeMap<>();
         for (ClassModel model : classes()) unvisited.put(model.thisClass().asInternalName(), model);
-        List<String> used = new ArrayList<>(List.of(ROOT + "launch/process/StarterMain"));
+        List<String> used = new ArrayList<>(List.of(ROOT + "launch/root/StarterMain"));
         for (int i = 0; i < used.size(); i++) {
             ClassModel model = unvisited.remove(used.get(i));
             if (model != null) used.addAll(usedTypes(model));

@@ -42,6 +42,16 @@ public interface ContainerHost extends UserHomes {
     /// connection can create only containers that satisfy the rules of `ContainerSpec`.
     SocketChannel engine() throws IOException;
 
+    /// Returns a message that explains why the engine is unreachable and what to do.
+    static String unreachableMessage(IOException cause) {
+        String reason = String.valueOf(cause.getMessage());
+        return reason.contains("Permission denied")
+                ? "Carrel has no permission to open the Docker socket; start Carrel"
+                        + " as root, or add Carrel's system user to the `docker` group"
+                : "the container engine is unreachable (" + reason + "); install the `docker.io` package, or set"
+                        + " node.docker.socket to the path of the engine's socket";
+    }
+
     CgroupWriter cgroupWriter();
 
     /// Returns whether a container's processes include a terminal command; see `TerminalCommands`.

@@ -66,6 +66,10 @@ public record ContainerSpec(
     /// The period of the CPU quota, in microseconds.
     private static final int QUOTA_PERIOD = 100_000;
 
+    /// The request target that lists Carrel's containers.
+    public static final String LIST_TARGET =
+            "/containers/json?all=1&filters=%7B%22label%22%3A%5B%22" + SESSION_LABEL + "%22%5D%7D";
+
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     /// @param source the absolute path on the host
@@ -104,7 +108,7 @@ public record ContainerSpec(
         mounts = List.copyOf(mounts);
     }
 
-    ContainerSpec withMounts(List<Mount> others) {
+    public ContainerSpec withMounts(List<Mount> others) {
         return new ContainerSpec(
                 id,
                 instanceDirectory,

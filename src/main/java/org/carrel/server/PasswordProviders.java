@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.carrel.auth.PasswordProvider;
-import org.carrel.auth.pam.PamProcess;
-import org.carrel.auth.pam.PamProvider;
 import org.carrel.auth.pam.PamService;
+import org.carrel.auth.pam.client.PamProcess;
+import org.carrel.auth.pam.client.PamProvider;
 import org.carrel.config.LdapSettings;
 import org.carrel.config.PamSettings;
 import org.carrel.config.ProviderSettings;
@@ -33,7 +33,7 @@ public final class PasswordProviders implements AutoCloseable {
         for (ProviderSettings each : settings)
             if (each.mechanism() instanceof LdapSettings) PasswordProvider.openLdap();
             else if (each.mechanism() instanceof PamSettings service)
-                providers.pam.put(each.id(), PamProcess.open(PamService.of(service)));
+                providers.pam.put(each.id(), PamProcess.open(new PamService(service.service())));
         return providers;
     }
 

@@ -3,7 +3,7 @@ package org.carrel.auth.pam;
 import java.util.Set;
 
 /// The result of a PAM check.
-enum PamOutcome {
+public enum PamOutcome {
     OPEN,
     /// The password is wrong or the user does not exist. PAM does not always distinguish these cases.
     REFUSED,

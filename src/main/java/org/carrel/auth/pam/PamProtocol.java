@@ -8,12 +8,12 @@ import java.util.stream.Collectors;
 
 /// Encodes the messages between Carrel and the PAM helper process. Each message is one line of space-separated fields.
 /// The fields are encoded in Base64, so that a name or password cannot contain a separator.
-final class PamProtocol {
+public final class PamProtocol {
     private static final String SEPARATOR = " ";
 
     private PamProtocol() {}
 
-    static String encode(List<String> fields) {
+    public static String encode(List<String> fields) {
         return fields.stream()
                         .map(field -> Base64.getEncoder().encodeToString(field.getBytes(StandardCharsets.UTF_8)))
                         .collect(Collectors.joining(SEPARATOR))
@@ -21,7 +21,7 @@ final class PamProtocol {
     }
 
     /// @throws IllegalArgumentException if the line is malformed
-    static List<String> decode(String line) {
+    public static List<String> decode(String line) {
         return Arrays.stream(line.split(SEPARATOR, -1))
                 .map(field -> new String(Base64.getDecoder().decode(field), StandardCharsets.UTF_8))
                 .toList();

@@ -6,8 +6,8 @@ import java.util.Optional;
 /// A request to the PAM helper process.
 /// @param name the user name as entered
 /// @param password the password, or empty to check only that the account is active
-record PamRequest(String name, Optional<String> password) {
-    List<String> fields() {
+public record PamRequest(String name, Optional<String> password) {
+    public List<String> fields() {
         return password.isPresent() ? List.of(name, password.get()) : List.of(name);
     }
 

@@ -10,15 +10,15 @@ import java.util.Set;
 /// @param name the account name as the machine spells it
 /// @param groups the account's groups, or empty if the machine has no such account. PAM may still know the user, for
 ///     example through a RADIUS server
-record PamResponse(PamOutcome outcome, String reason, String name, Optional<Set<String>> groups) {
+public record PamResponse(PamOutcome outcome, String reason, String name, Optional<Set<String>> groups) {
     private static final String ACCOUNT = "account";
 
     /// Returns the response for a check that could not be performed.
-    static PamResponse unavailable(String name, String reason) {
+    public static PamResponse unavailable(String name, String reason) {
         return new PamResponse(PamOutcome.UNAVAILABLE, reason, name, Optional.empty());
     }
 
-    boolean isKnown() {
+    public boolean isKnown() {
         return groups.isPresent();
     }
 
@@ -32,7 +32,7 @@ record PamResponse(PamOutcome outcome, String reason, String name, Optional<Set<
     }
 
     /// @throws RuntimeException if the fields are not a valid response
-    static PamResponse of(List<String> fields) {
+    public static PamResponse of(List<String> fields) {
         return new PamResponse(
                 PamOutcome.valueOf(fields.get(0)),
                 fields.get(1),

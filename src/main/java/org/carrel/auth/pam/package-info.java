@@ -1,4 +1,3 @@
-/// Signs users in to the machine's accounts through PAM. Start with `PamProvider`. PAM modules are third-party code
-/// that needs root and may hang or crash, so `PamProcess` runs them in a separate process, whose entry point is
-/// `PamMain`.
+/// The PAM helper, which checks passwords as root. Start with `PamMain`. PAM modules are third-party code that may
+/// hang or crash, so the helper is a process of its own. It uses only this package and the JDK.
 package org.carrel.auth.pam;

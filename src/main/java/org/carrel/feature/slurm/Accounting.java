@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.SlurmCommand.Allocation;
-import org.carrel.launch.process.SlurmCommand.Query;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
+import org.carrel.launch.protocol.SlurmCommand.Query;
 
 /// What Slurm's accounting database grants one user. It contains only the rules that the cluster enforces.
 record Accounting(List<Association> associations, Map<String, Qos> qos) {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.carrel.launch.process.SlurmCommand.Allocation;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
 
 /// The limits for one job, by Slurm's name for the resource. Time is in minutes, and memory is in MiB.
 record JobLimits(Map<String, Long> values) {

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.process.SlurmCommand;
+import org.carrel.launch.protocol.SlurmCommand;
 
 /// Maps sessions to jobs and back. Anyone can choose a job's name, so a job is identified by its name and its owner.
 record JobNames(String installation, SystemAccountMapping accounts) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.process.SlurmCommand;
+import org.carrel.launch.protocol.SlurmCommand;
 
 /// One of Carrel's jobs in the output of squeue.
 /// @param account the system account that owns the job

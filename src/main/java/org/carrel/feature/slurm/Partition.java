@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.SlurmCommand.Allocation;
-import org.carrel.launch.process.SlurmCommand.Query;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
+import org.carrel.launch.protocol.SlurmCommand.Query;
 
 /// A Slurm partition, as one user sees it.
 /// @param fields the output of `scontrol show partition`, because sinfo does not show the permitted accounts

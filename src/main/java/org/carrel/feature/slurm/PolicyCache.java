@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.SlurmRunner;
+import org.carrel.launch.protocol.SlurmRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

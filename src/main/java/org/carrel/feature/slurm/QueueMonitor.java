@@ -25,8 +25,8 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.WorkloadStatus;
-import org.carrel.launch.process.SlurmCommand;
-import org.carrel.launch.process.SlurmRunner;
+import org.carrel.launch.protocol.SlurmCommand;
+import org.carrel.launch.protocol.SlurmRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

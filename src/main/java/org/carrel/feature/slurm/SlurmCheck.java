@@ -16,8 +16,8 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.SlurmCommand.Allocation;
-import org.carrel.launch.process.SlurmCommand.Query;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
+import org.carrel.launch.protocol.SlurmCommand.Query;
 import org.carrel.server.EngineProvider;
 
 /// Tries Slurm for `carrel check`. It submits no job, so it cannot check what is installed on the compute nodes.

@@ -21,8 +21,8 @@ import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.engine.Engine;
 import org.carrel.launch.engine.EngineChoices;
 import org.carrel.launch.engine.Submission;
-import org.carrel.launch.process.SlurmCommand;
-import org.carrel.launch.process.SlurmRunner;
+import org.carrel.launch.protocol.SlurmCommand;
+import org.carrel.launch.protocol.SlurmRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

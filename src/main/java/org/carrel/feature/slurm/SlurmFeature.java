@@ -9,7 +9,7 @@ import org.carrel.config.SettingsSection;
 import org.carrel.domain.app.App;
 import org.carrel.launch.engine.Engine;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.process.SlurmProcess;
+import org.carrel.launch.root.SlurmProcess;
 import org.carrel.server.EngineProvider;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;

@@ -10,8 +10,8 @@ import org.carrel.config.EngineSchema;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.EngineOptions;
 import org.carrel.domain.machine.ResourceLimits;
-import org.carrel.launch.process.SlurmCommand;
-import org.carrel.launch.process.SlurmCommand.Allocation;
+import org.carrel.launch.protocol.SlurmCommand;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
 
 /// Reads and interprets the section `slurm:` of an app or of an option.
 final class SlurmOptions implements EngineSchema {

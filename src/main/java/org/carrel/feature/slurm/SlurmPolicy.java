@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.SlurmCommand.Allocation;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
 
 /// Decides whether a user's job could ever run. Slurm accepts many jobs that cannot, even with `--test-only`.
 ///

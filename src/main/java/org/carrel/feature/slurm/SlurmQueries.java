@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.SlurmCommand.Query;
+import org.carrel.launch.protocol.SlurmCommand.Query;
 
 /// Runs the queries about what the cluster offers, and splits their output.
 @FunctionalInterface

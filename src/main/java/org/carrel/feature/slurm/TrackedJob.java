@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher.WorkloadStatus;
-import org.carrel.launch.process.SlurmRunner;
+import org.carrel.launch.protocol.SlurmRunner;
 
 /// What Carrel knows about one session's job. This class is thread-safe and does no I/O.
 final class TrackedJob {

@@ -12,12 +12,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.carrel.base.http.client.HttpExchange;
-import org.carrel.launch.ContainerEngineProxy;
+import org.carrel.launch.ContainerHost;
 
 /// A minimal client for the Docker Engine API. Each request uses a new connection, because local connections are cheap.
 /// Paths have no version prefix, so the engine uses its latest API version. The fields that Carrel reads have not
 /// changed since v1.41 (2020). Source: https://docs.docker.com/reference/api/engine/
-record DockerApi(ContainerEngineProxy.Engine connector) {
+record DockerApi(DockerApi.Connector connector) {
+    /// Opens connections to the container engine.
+    @FunctionalInterface
+    interface Connector {
+        SocketChannel open() throws IOException;
+    }
+
     static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -92,7 +98,7 @@ record DockerApi(ContainerEngineProxy.Engine connector) {
         try {
             return connector.open();
         } catch (IOException unreachable) {
-            throw new Refused(503, ContainerEngineProxy.unreachableMessage(unreachable));
+            throw new Refused(503, ContainerHost.unreachableMessage(unreachable));
         }
     }
 

@@ -24,7 +24,6 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.launch.AppImages;
 import org.carrel.launch.Cgroup;
 import org.carrel.launch.CgroupMemory;
-import org.carrel.launch.ContainerEngineProxy;
 import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ContainerSpec;
 import org.carrel.launch.ContainerSpec.Mount;
@@ -411,7 +410,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
         if (System.nanoTime() - listedAt < LIST_CACHE_TTL.toNanos()) return listed;
         long asked = System.nanoTime();
         Map<SessionId, String> now = new HashMap<>();
-        for (JsonNode one : engine.get(ContainerEngineProxy.LIST_TARGET))
+        for (JsonNode one : engine.get(ContainerSpec.LIST_TARGET))
             if (isOurs(one))
                 now.put(
                         new SessionId(label(one, ContainerSpec.SESSION_LABEL)),

@@ -18,6 +18,10 @@ import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.carrel.domain.session.Handle;
+import org.carrel.launch.protocol.SessionLeader;
+import org.carrel.launch.root.Libc;
+import org.carrel.launch.root.NativeCalls;
+import org.carrel.launch.root.Proc;
 
 /// Finds the sessions whose leaders have exited, with one system call for all sessions. The watch holds a pidfd for
 /// each leader, which needs no privileges. A pidfd becomes readable when its process exits and then stays readable,
@@ -57,7 +61,7 @@ final class ExitWatch implements AutoCloseable {
         OptionalInt pidfd = openPidfd.apply(leader.pid());
         if (pidfd.isEmpty()) return false;
         // The identity is checked after opening the pidfd, because another process may have reused the pid.
-        boolean isAlive = leader.isAlive(boot);
+        boolean isAlive = Proc.isAlive(leader, boot);
         if (isAlive) pidfds.put(handle, pidfd.getAsInt());
         else NativeCalls.closePidfd(pidfd.getAsInt());
         return isAlive;

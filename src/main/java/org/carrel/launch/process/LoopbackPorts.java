@@ -9,6 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.carrel.launch.LocalProcesses.Listener;
+import org.carrel.launch.protocol.SessionLeader;
+import org.carrel.launch.root.Proc;
+import org.carrel.launch.root.ProcStat;
+import org.carrel.launch.root.SessionDirectory;
+import org.carrel.launch.root.SessionProcesses;
+import org.carrel.launch.root.SystemAccounts;
 
 /// Determines who is listening on a loopback port. According to proc(5), each line of `/proc/net/tcp` contains the
 /// address and port in hexadecimal, the state (`0A` means listening), the uid and the socket's inode.
@@ -46,7 +52,7 @@ final class LoopbackPorts {
     }
 
     private static boolean belongToSession(SessionLeader leader, String boot, List<Entry> entries) throws IOException {
-        if (!leader.isAlive(boot)) return false;
+        if (!Proc.isAlive(leader, boot)) return false;
         if (entries.stream().anyMatch(entry -> entry.uid() != leader.uid())) return false;
         Set<String> own = new HashSet<>();
         boolean readable = true;

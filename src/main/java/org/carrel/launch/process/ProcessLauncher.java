@@ -38,6 +38,25 @@ import org.carrel.launch.MemoryControl;
 import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
 import org.carrel.launch.inside.TerminalCommands;
+import org.carrel.launch.protocol.HomeRequest;
+import org.carrel.launch.protocol.ProcessControl;
+import org.carrel.launch.protocol.ProcessSpec;
+import org.carrel.launch.protocol.SessionLeader;
+import org.carrel.launch.protocol.SlurmCommand;
+import org.carrel.launch.protocol.SlurmRunner;
+import org.carrel.launch.root.Cgroups;
+import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.LocalProcessControl;
+import org.carrel.launch.root.NativeCalls;
+import org.carrel.launch.root.PamSession;
+import org.carrel.launch.root.PrivatePorts;
+import org.carrel.launch.root.Proc;
+import org.carrel.launch.root.RsyncReplicas;
+import org.carrel.launch.root.SessionAccounts;
+import org.carrel.launch.root.SessionDirectory;
+import org.carrel.launch.root.SessionProcesses;
+import org.carrel.launch.root.SlurmProcess;
+import org.carrel.launch.root.UnixSockets;
 import org.carrel.launch.storage.FileWorkers;
 import org.carrel.launch.storage.FolderCheck;
 import org.carrel.launch.storage.FormerCopies;
@@ -132,7 +151,7 @@ public final class ProcessLauncher
         }
     }
 
-    static ProcessLauncher of(Directories directories, ProcessControl processControl) throws IOException {
+    public static ProcessLauncher of(Directories directories, ProcessControl processControl) throws IOException {
         return new ProcessLauncher(directories, processControl);
     }
 
@@ -168,7 +187,18 @@ public final class ProcessLauncher
     }
 
     public SlurmRunner slurm() {
-        return processControl::runSlurm;
+        return new SlurmRunner() {
+            @Override
+            public Output run(SlurmCommand command) throws IOException, InterruptedException {
+                return SlurmProcess.run(command);
+            }
+
+            @Override
+            public Output runAs(UserId user, SlurmCommand command)
+                    throws IOException, LaunchException, InterruptedException {
+                return processControl.runSlurm(user, command);
+            }
+        };
     }
 
     public HomeFiles homes() {
@@ -364,7 +394,7 @@ public final class ProcessLauncher
     @Override
     public WorkloadStatus status(Handle handle) {
         SessionLeader identity = SessionLeader.of(handle);
-        if (identity.isAlive(boot)) return new WorkloadStatus.Alive();
+        if (Proc.isAlive(identity, boot)) return new WorkloadStatus.Alive();
         var status = SessionDirectory.of(directories, identity.id()).exitStatus();
         // A shutdown stops Carrel first and then signals the sessions. A status from an earlier boot therefore only
         // shows

@@ -27,7 +27,14 @@ import org.carrel.launch.Launcher;
 import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.WorkloadLog;
 import org.carrel.launch.WorkspaceScript;
-import org.carrel.launch.process.SystemAccounts.Account;
+import org.carrel.launch.protocol.ProcessControl;
+import org.carrel.launch.protocol.RSession;
+import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.Proc;
+import org.carrel.launch.root.RserverSocketRelay;
+import org.carrel.launch.root.SessionDirectory;
+import org.carrel.launch.root.SystemAccounts;
+import org.carrel.launch.root.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

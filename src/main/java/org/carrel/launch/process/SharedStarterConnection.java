@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import org.carrel.launch.process.StarterMessages.Request;
-import org.carrel.launch.process.StarterMessages.Response;
+import org.carrel.launch.protocol.StarterMessages.Request;
+import org.carrel.launch.protocol.StarterMessages.Response;
+import org.carrel.launch.root.Starter;
 import org.jspecify.annotations.Nullable;
 
 /// One connection to the privileged starter, shared by concurrent requests for sessions' resource usage. The connection

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Cgroup;
 import org.carrel.launch.CgroupWriter;
-import org.carrel.launch.process.StarterMessages.Request;
-import org.carrel.launch.process.StarterMessages.Response;
+import org.carrel.launch.protocol.StarterMessages.Request;
+import org.carrel.launch.protocol.StarterMessages.Response;
 
 /// Changes memory cgroups through the privileged starter.
 final class StarterCgroupWriter implements CgroupWriter {

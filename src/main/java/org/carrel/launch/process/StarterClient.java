@@ -16,23 +16,33 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.WorkspaceScript;
-import org.carrel.launch.process.StarterMessages.Request;
-import org.carrel.launch.process.StarterMessages.Response;
+import org.carrel.launch.protocol.HomeRequest;
+import org.carrel.launch.protocol.ProcessControl;
+import org.carrel.launch.protocol.ProcessSpec;
+import org.carrel.launch.protocol.RSession;
+import org.carrel.launch.protocol.SessionLeader;
+import org.carrel.launch.protocol.SlurmCommand;
+import org.carrel.launch.protocol.SlurmRunner;
+import org.carrel.launch.protocol.StarterMessages.Request;
+import org.carrel.launch.protocol.StarterMessages.Response;
+import org.carrel.launch.protocol.StarterWire;
+import org.carrel.launch.protocol.UserFiles;
+import org.carrel.launch.root.RSessions;
 import org.carrel.launch.storage.FolderCheck;
 
 /// Implements `ProcessControl` by sending requests to the privileged starter. If the starter is not running, every
 /// request fails with a message that says how to recover. Running sessions are not affected.
-final class StarterClient implements ProcessControl {
+public final class StarterClient implements ProcessControl {
     private final StarterConnection starter;
     private final SharedStarterConnection measurements;
     private final StarterUserFiles userFiles;
     private final CgroupWriter cgroupWriter;
 
-    StarterClient(Path socket) {
+    public StarterClient(Path socket) {
         this(socket, StarterState.alwaysAwake());
     }
 
-    StarterClient(Path socket, StarterState state) {
+    public StarterClient(Path socket, StarterState state) {
         this.starter = new StarterConnection(socket, state);
         this.measurements = new SharedStarterConnection(starter, Duration.ofSeconds(1));
         this.userFiles = new StarterUserFiles(starter);

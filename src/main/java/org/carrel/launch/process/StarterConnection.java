@@ -13,15 +13,18 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.StarterMessages.Request;
-import org.carrel.launch.process.StarterMessages.Response;
+import org.carrel.launch.protocol.InactivityWatchdog;
+import org.carrel.launch.protocol.StarterMessages.Request;
+import org.carrel.launch.protocol.StarterMessages.Response;
+import org.carrel.launch.protocol.StarterWire;
+import org.carrel.launch.root.Starter;
 
 /// Sends requests to the privileged starter. Each request uses a new connection, unless it comes from
 /// `SharedStarterConnection`.
 ///
 /// A killed starter restarts automatically, so this class retries failed connection attempts for a while. If the
 /// starter stays down, every request fails with a message that says how to recover.
-final class StarterConnection implements AutoCloseable {
+public final class StarterConnection implements AutoCloseable {
     /// The number of connection attempts, which take ten seconds in total.
     private static final int MAX_ATTEMPTS = 100;
 
@@ -32,11 +35,11 @@ final class StarterConnection implements AutoCloseable {
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
             task -> Thread.ofPlatform().daemon().name("starter-timeout").unstarted(task));
 
-    StarterConnection(Path socket) {
+    public StarterConnection(Path socket) {
         this(socket, StarterState.alwaysAwake());
     }
 
-    StarterConnection(Path socket, StarterState state) {
+    public StarterConnection(Path socket, StarterState state) {
         this.socket = socket;
         this.state = state;
     }
@@ -45,7 +48,7 @@ final class StarterConnection implements AutoCloseable {
         return state;
     }
 
-    Response exchange(Request request) throws IOException {
+    public Response exchange(Request request) throws IOException {
         return exchange(request, (channel, watchdog) -> readResponse(channel));
     }
 
@@ -77,7 +80,7 @@ final class StarterConnection implements AutoCloseable {
         Response handle(SocketChannel channel, InactivityWatchdog watchdog) throws IOException;
     }
 
-    Response exchange(Request request, ResponseHandler handler) throws IOException {
+    public Response exchange(Request request, ResponseHandler handler) throws IOException {
         try (SocketChannel channel = connect()) {
             return exchange(channel, request, handler);
         } catch (ClosedByInterruptException e) {
@@ -86,7 +89,7 @@ final class StarterConnection implements AutoCloseable {
     }
 
     /// @param open an existing connection, which is left open
-    Response exchange(SocketChannel open, Request request) throws IOException {
+    public Response exchange(SocketChannel open, Request request) throws IOException {
         try {
             return exchange(open, request, (channel, watchdog) -> readResponse(channel));
         } catch (ClosedByInterruptException e) {
@@ -130,7 +133,7 @@ final class StarterConnection implements AutoCloseable {
     ///
     /// - The starter was killed and left its socket file behind.
     /// - The socket's backlog is full, and the caller is a virtual thread.
-    SocketChannel connect() throws IOException {
+    public SocketChannel connect() throws IOException {
         for (int tries = 1; true; tries++) {
             SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
             try {
@@ -179,7 +182,7 @@ final class StarterConnection implements AutoCloseable {
         throw new IOException("unexpected response from the privileged starter: " + response);
     }
 
-    static void close(SocketChannel channel) {
+    public static void close(SocketChannel channel) {
         try {
             channel.close();
         } catch (IOException e) {

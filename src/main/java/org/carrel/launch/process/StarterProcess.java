@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.base.Threads;
-import org.carrel.launch.process.SessionDirectory.FileOwner;
-import org.carrel.launch.process.StarterMessages.Configuration;
+import org.carrel.launch.protocol.StarterMessages.Configuration;
+import org.carrel.launch.protocol.StarterWire;
+import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.StarterCommand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +25,6 @@ import org.slf4j.LoggerFactory;
 /// nothing to do, its JVM does not run; see `StarterSleep`.
 public final class StarterProcess implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StarterProcess.class);
-    static final String LISTENING = "carrel-starter-listening";
-    /// The prefix of the line in which the starter reports why it exits.
-    static final String FAILED = "the privileged starter failed: ";
-
-    private static final String SOCKET_PREFIX = "starter-";
     /// How long the privileged starter may take to begin listening. The timeout is long, because a small
     /// single-board computer is very busy while it boots.
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
@@ -47,7 +44,7 @@ public final class StarterProcess implements AutoCloseable {
         return start(StarterCommand.builder(System.getProperty("java.class.path"), StarterCommand.cacheOptions()));
     }
 
-    static StarterProcess start(ProcessBuilder command) throws IOException {
+    public static StarterProcess start(ProcessBuilder command) throws IOException {
         return new StarterProcess(command.start());
     }
 
@@ -70,7 +67,8 @@ public final class StarterProcess implements AutoCloseable {
                 directories.rservers(),
                 directories.usesSlurm(),
                 directories.hasPrivatePorts(),
-                new FileOwner(uid, gid));
+                uid,
+                gid);
         try {
             StarterWire.set(process.getOutputStream(), configuration);
         } catch (IOException exited) {
@@ -84,17 +82,12 @@ public final class StarterProcess implements AutoCloseable {
     /// have exited.
     private static Path ownSocket(Path run) throws IOException {
         if (Files.isDirectory(run))
-            try (DirectoryStream<Path> sockets = Files.newDirectoryStream(run, SOCKET_PREFIX + "*.sock")) {
-                for (Path socket : sockets) if (!hasLiveOwner(socket)) Files.deleteIfExists(socket);
+            try (DirectoryStream<Path> sockets =
+                    Files.newDirectoryStream(run, StarterCommand.SOCKET_PREFIX + "*.sock")) {
+                for (Path socket : sockets) if (!StarterCommand.hasLiveOwner(socket)) Files.deleteIfExists(socket);
             }
-        return run.resolve(SOCKET_PREFIX + ProcessHandle.current().pid() + ".sock");
-    }
-
-    /// Returns whether the Carrel process is running whose pid is part of the name, as in `starter-12.sock`.
-    static boolean hasLiveOwner(Path file) {
-        String pid = file.getFileName().toString().replace(SOCKET_PREFIX, "").replace(".sock", "");
-        return pid.matches("[0-9]{1,10}")
-                && ProcessHandle.of(Long.parseLong(pid)).isPresent();
+        return run.resolve(
+                StarterCommand.SOCKET_PREFIX + ProcessHandle.current().pid() + ".sock");
     }
 
     private void awaitListening(StarterState state) throws IOException {
@@ -105,7 +98,9 @@ public final class StarterProcess implements AutoCloseable {
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         Optional<String> line = readLine(output);
-        while (line.isPresent() && !line.get().equals(LISTENING) && !line.get().startsWith(FAILED)) {
+        while (line.isPresent()
+                && !line.get().equals(StarterCommand.LISTENING)
+                && !line.get().startsWith(StarterCommand.FAILED)) {
             System.err.println(line.get());
             line = readLine(output);
         }
@@ -116,7 +111,7 @@ public final class StarterProcess implements AutoCloseable {
                     + (isLate ? "did not start within " + START_TIMEOUT.toSeconds() + " s" : "exited while starting")
                     + "; see its output earlier in the log");
         }
-        if (line.get().startsWith(FAILED)) throw new IOException(line.get());
+        if (line.get().startsWith(StarterCommand.FAILED)) throw new IOException(line.get());
         // Reading a pipe would occupy the carrier of a virtual thread.
         Threads.startDaemon("starter-output", () -> forwardOutput(output, state));
     }
@@ -124,7 +119,7 @@ public final class StarterProcess implements AutoCloseable {
     private static void forwardOutput(BufferedReader output, StarterState state) {
         for (Optional<String> line = readLine(output); line.isPresent(); line = readLine(output))
             switch (line.get()) {
-                case LISTENING -> state.onListening();
+                case StarterCommand.LISTENING -> state.onListening();
                 case StarterCommand.ASLEEP -> state.onAsleep();
                 default -> System.err.println(line.get());
             }
@@ -161,7 +156,7 @@ public final class StarterProcess implements AutoCloseable {
     }
 
     /// Returns the shell that supervises the starter.
-    ProcessHandle process() {
+    public ProcessHandle process() {
         return process.toHandle();
     }
 
@@ -170,7 +165,7 @@ public final class StarterProcess implements AutoCloseable {
         close(STOP_TIMEOUT);
     }
 
-    void close(Duration timeout) throws IOException {
+    public void close(Duration timeout) throws IOException {
         sleep.ifPresent(StarterSleep::close);
         process.getOutputStream().close();
         try {

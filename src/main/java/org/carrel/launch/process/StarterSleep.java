@@ -7,8 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import org.carrel.base.Threads;
 import org.carrel.base.file.FileTimeouts;
-import org.carrel.launch.process.StarterMessages.Request;
-import org.carrel.launch.process.StarterMessages.Response;
+import org.carrel.launch.protocol.StarterMessages.Request;
+import org.carrel.launch.protocol.StarterMessages.Response;
+import org.carrel.launch.root.RSessions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,8 +12,12 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.process.StarterMessages.Request;
-import org.carrel.launch.process.StarterMessages.Response;
+import org.carrel.launch.protocol.ChunkedBytes;
+import org.carrel.launch.protocol.HomeRequest;
+import org.carrel.launch.protocol.StarterMessages.Request;
+import org.carrel.launch.protocol.StarterMessages.Response;
+import org.carrel.launch.protocol.UserFiles;
+import org.carrel.launch.root.RsyncReplicas;
 import org.carrel.launch.storage.FileWorkers;
 
 /// Accesses users' files through the privileged starter.

@@ -1,4 +1,3 @@
-/// Runs sessions as local processes, with a separate system account for each user and with cgroup limits. Start with
-/// `ProcessLauncher`. Operations that need root go through `StarterClient` to the `Starter`, which is a small
-/// separate process.
+/// Runs sessions as local processes. Start with `ProcessLauncher`. This package is the unprivileged client: whatever
+/// needs root goes through `StarterClient` to the privileged starter in `launch.root`.
 package org.carrel.launch.process;

@@ -1,6 +1,7 @@
 package org.carrel.server.command;
 
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -35,13 +36,13 @@ import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.Cgroup;
-import org.carrel.launch.ContainerEngineProxy;
+import org.carrel.launch.ContainerHost;
 import org.carrel.launch.UserHomes;
-import org.carrel.launch.process.Directories;
-import org.carrel.launch.process.HomesStorage;
 import org.carrel.launch.process.ProcessLauncher;
-import org.carrel.launch.process.StorageTrial;
-import org.carrel.launch.process.WrongOwners;
+import org.carrel.launch.root.Directories;
+import org.carrel.launch.root.HomesStorage;
+import org.carrel.launch.root.StorageTrial;
+import org.carrel.launch.root.WrongOwners;
 import org.carrel.peer.membership.PeersFile;
 import org.carrel.server.EngineProvider;
 import org.carrel.server.FeatureSet;
@@ -355,10 +356,10 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static Optional<String> dockerProblem(Path engine) {
-        try (SocketChannel _ = ContainerEngineProxy.open(engine)) {
+        try (SocketChannel _ = SocketChannel.open(UnixDomainSocketAddress.of(engine))) {
             return Optional.empty();
         } catch (IOException unreachable) {
-            return Optional.of(ContainerEngineProxy.unreachableMessage(unreachable));
+            return Optional.of(ContainerHost.unreachableMessage(unreachable));
         }
     }
 

@@ -64,7 +64,7 @@ public final class StartupChecks {
     /// still work.
     private static void checkPamService(ProviderSettings provider) {
         if (provider.mechanism() instanceof PamSettings pam)
-            PamService.of(pam)
+            new PamService(pam.service())
                     .missingFileProblem()
                     .ifPresent(reason -> log.warn(
                             "sign-in through an identity provider is not working provider={} reason=\"{}\"",

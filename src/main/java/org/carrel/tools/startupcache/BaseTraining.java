@@ -99,7 +99,12 @@ final class BaseTraining {
                 .getPath());
         if (!Files.isRegularFile(own)) return; // The AOT cache can contain only classes from JAR files.
         List<String> packages = List.of(
-                "org/carrel/main/", "org/carrel/server/", "org/carrel/launch/process/", "org/carrel/gateway/restart/");
+                "org/carrel/main/",
+                "org/carrel/server/",
+                "org/carrel/launch/process/",
+                "org/carrel/launch/protocol/",
+                "org/carrel/launch/root/",
+                "org/carrel/gateway/restart/");
         try (ZipFile jar = new ZipFile(own.toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
                 String file = entry.getName();

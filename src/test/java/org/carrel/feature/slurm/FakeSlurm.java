@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.process.SlurmCommand;
-import org.carrel.launch.process.SlurmCommand.Allocation;
-import org.carrel.launch.process.SlurmCommand.Query;
-import org.carrel.launch.process.SlurmRunner;
+import org.carrel.launch.protocol.SlurmCommand;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
+import org.carrel.launch.protocol.SlurmCommand.Query;
+import org.carrel.launch.protocol.SlurmRunner;
 
 /// Answers as Slurm 22.05 does in the cluster of `src/test/engines`, but runs no script. `SlurmContract` tests both.
 final class FakeSlurm implements SlurmRunner {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
-import org.carrel.launch.process.SlurmCommand;
+import org.carrel.launch.protocol.SlurmCommand;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

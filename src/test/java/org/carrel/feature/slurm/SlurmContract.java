@@ -24,9 +24,9 @@ import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.engine.Engine;
 import org.carrel.launch.engine.EngineChoices;
 import org.carrel.launch.engine.EngineContract;
-import org.carrel.launch.process.SlurmCommand;
-import org.carrel.launch.process.SlurmCommand.Query;
-import org.carrel.launch.process.SlurmRunner;
+import org.carrel.launch.protocol.SlurmCommand;
+import org.carrel.launch.protocol.SlurmCommand.Query;
+import org.carrel.launch.protocol.SlurmRunner;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.process.SlurmCommand.Query;
+import org.carrel.launch.protocol.SlurmCommand.Query;
 import org.carrel.support.TestClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

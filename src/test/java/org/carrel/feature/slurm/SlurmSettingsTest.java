@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.App;
-import org.carrel.launch.process.SlurmCommand.Allocation;
+import org.carrel.launch.protocol.SlurmCommand.Allocation;
 import org.carrel.server.EngineProvider;
 import org.carrel.support.JavaSources;
 import org.junit.jupiter.api.Test;

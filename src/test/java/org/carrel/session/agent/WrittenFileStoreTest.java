@@ -177,8 +177,7 @@ class WrittenFileStoreTest {
                 new NodeName("n1"),
                 ENDED,
                 new SessionState.Ended(new End.Stopped("ada"), ENDED));
-        store.save(
-                session, ENDED, perl(tmp, "launch/process/collect.pl", tmp.toString(), "" + maxFiles, "" + maxBytes));
+        store.save(session, ENDED, perl(tmp, "launch/root/collect.pl", tmp.toString(), "" + maxFiles, "" + maxBytes));
         String text = Files.readString(log);
         // JUnit would warn about each link that leaves its temporary directory.
         new ProcessBuilder("sh", "-c", "chmod -R u+w \"$0\"; rm -r \"$0\"", tmp.toString())

@@ -16,7 +16,7 @@ import org.carrel.feature.fronts.tunnel.WebSocketFuzzTarget;
 import org.carrel.feature.users.roster.RosterFuzzTarget;
 import org.carrel.gateway.http1.Http1FuzzTarget;
 import org.carrel.gateway.http2.Http2FuzzTarget;
-import org.carrel.launch.process.StarterFuzzTarget;
+import org.carrel.launch.protocol.StarterFuzzTarget;
 import org.carrel.support.Allocations;
 
 /// The formats that Carrel parses itself. This class is also Jazzer's entry point.

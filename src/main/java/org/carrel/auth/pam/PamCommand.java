@@ -1,0 +1,47 @@
+package org.carrel.auth.pam;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The command that runs the PAM helper's JVM under a supervising shell.
+public final class PamCommand {
+    /// The line that the shell prints after the helper has exited.
+    public static final String EXIT_MARKER = "ended";
+
+    /// A shell script that keeps root privileges. When a line arrives on standard input, the script starts the PAM
+    /// helper process. The helper then reads the following lines itself.
+    private static final String SUPERVISOR_SCRIPT = """
+            while read -r begin; do
+                "$@" 3>&1 >&2
+                echo %s
+            done
+            """.formatted(EXIT_MARKER);
+
+    private PamCommand() {}
+
+    public static ProcessBuilder builder(PamService service, Duration timeout) {
+        List<String> command = new ArrayList<>(List.of(
+                "/bin/sh",
+                "-c",
+                SUPERVISOR_SCRIPT,
+                "carrel-pam",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx32m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                PamMain.class.getName(),
+                Long.toString(timeout.toMillis()),
+                service.name()));
+        service.directory().map(Path::toString).ifPresent(command::add);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().clear();
+        builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
+        builder.environment().put("LC_ALL", "C.UTF-8");
+        return builder;
+    }
+}

@@ -1,0 +1,84 @@
+package org.carrel.launch.root;
+
+import java.io.IOException;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchEvent;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.time.Duration;
+import java.util.Set;
+import org.carrel.base.Threads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Updates the sessions' copies of `/etc/passwd` and `/etc/group` whenever the machine's originals are replaced; see
+/// `PasswdOverlay`. The watcher also updates all copies when it starts, because it may have missed a replacement.
+final class PasswdFileWatcher implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PasswdFileWatcher.class);
+    private static final Set<String> FILES = Set.of("passwd", "group");
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    private final LocalProcessControl processControl;
+    private final Thread thread;
+
+    private PasswdFileWatcher(LocalProcessControl processControl, WatchFactory watches) {
+        this.processControl = processControl;
+        this.thread = Threads.startDaemon("session-names", () -> run(watches));
+    }
+
+    /// Opens an inotify instance.
+    interface WatchFactory {
+        WatchService open() throws IOException;
+    }
+
+    static PasswdFileWatcher open(LocalProcessControl processControl) {
+        return open(processControl, processControl.etc().getFileSystem()::newWatchService);
+    }
+
+    static PasswdFileWatcher open(LocalProcessControl processControl, WatchFactory watches) {
+        return new PasswdFileWatcher(processControl, watches);
+    }
+
+    private void run(WatchFactory watches) throws InterruptedException {
+        try (WatchService watch = watches.open()) {
+            followEvents(watch);
+        } catch (IOException e) {
+            // An exhausted inotify limit must not keep the privileged starter from waking.
+            log.warn("could not watch the passwd and group files; polling them instead reason={}", e.toString());
+        }
+        while (true) {
+            refreshSessions();
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private void followEvents(WatchService watch) throws IOException, InterruptedException {
+        processControl.etc().register(watch, StandardWatchEventKinds.ENTRY_CREATE);
+        refreshSessions();
+        while (true) {
+            WatchKey key = watch.take();
+            boolean replaced = key.pollEvents().stream().anyMatch(PasswdFileWatcher::isRelevant);
+            key.reset();
+            if (replaced) refreshSessions();
+        }
+    }
+
+    /// Returns whether the event may concern the passwd or group file. An overflow counts, because it means that
+    /// events were lost.
+    private static boolean isRelevant(WatchEvent<?> event) {
+        return event.kind() == StandardWatchEventKinds.OVERFLOW || FILES.contains(String.valueOf(event.context()));
+    }
+
+    private void refreshSessions() throws InterruptedException {
+        try {
+            processControl.refreshPasswdFiles();
+        } catch (IOException e) {
+            log.warn("could not update the passwd and group files inside running sessions reason={}", e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

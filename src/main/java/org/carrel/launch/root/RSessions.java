@@ -1,0 +1,291 @@
+package org.carrel.launch.root;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.launch.WorkspaceScript;
+import org.carrel.launch.protocol.RSession;
+import org.carrel.launch.root.SystemAccounts.Account;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds, measures and signals the `rsession` processes on this machine. This class is thread-safe.
+///
+/// Any process can call itself `rsession`, so this class verifies each one. The process must belong to a personal
+/// system account. Its executable must be in the same directory as the system's `rserver`. That directory stays trusted
+/// after `rserver` exits, because `rserver` may be restarting.
+///
+/// R records its activity in files in the user's home (`RSessionProperties`). The user controls those files, so this
+/// class reads them through a shell that has only the user's privileges.
+public final class RSessions {
+    private static final Logger log = LoggerFactory.getLogger(RSessions.class);
+
+    static final int MAX_PROCESSES = 2_000;
+    /// The maximum length of a reported working directory. With this limit, the directories of all `rsession`
+    /// processes fit into one response from the privileged starter.
+    static final int MAX_PATH_BYTES = 1_500;
+    private static final String SERVER = "rserver";
+    private static final String SESSION = "rsession";
+    private static final Path DEFAULT_INSTALLATION = Path.of("/usr/lib/rstudio-server/bin");
+    private static final int MAX_INSTALLATIONS = 16;
+    private static final int MAX_TREE_SIZE = 1_000;
+    private static final String READ_TIMEOUT_SECONDS = "5";
+    private static final int MAX_READ_BYTES = 64 << 10;
+    private static final String DATA_HOME = ".local/share/rstudio";
+    private static final String FILES = DATA_HOME + "/sessions/active";
+    private static final String READ_PROPERTIES_SCRIPT = """
+            cd "$1" 2>/dev/null || exit 0
+            n=0
+            for d in session-*/properites; do
+              [ -d "$d" ] || continue
+              n=$((n+1)); [ $n -le 100 ] || break
+              for p in running executing last-used activity_state suspend_timestamp "" project; do
+                v=
+                if [ -z "$p" ]; then v=$(stat -c %Y "$d/executing" 2>/dev/null)
+                elif [ -f "$d/$p" ]; then read -r v < "$d/$p"; fi
+                printf '%s\\t' "$v"
+              done
+              printf '\\n'
+            done
+            """;
+    private static final String NO_PROJECT = "none";
+    /// How far a timestamp may be in the future, for example because of a file server's clock.
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
+
+    private final boolean separateUids;
+    private final int self;
+    private final String boot;
+    private final Set<Path> installations = ConcurrentHashMap.newKeySet();
+
+    /// @param separateUids true if Carrel runs as root and sees the processes of all accounts. If false, Carrel
+    ///     sees only processes with its own uid.
+    RSessions(boolean separateUids, int self, String boot) {
+        this.separateUids = separateUids;
+        this.self = self;
+        this.boot = boot;
+        installations.add(DEFAULT_INSTALLATION);
+    }
+
+    /// Returns false if root would certainly find no process. This check needs no privileges.
+    public static boolean mayExist() {
+        // The mount option `hidepid` hides the processes of other users.
+        if (Proc.stat(1).isEmpty()) return true;
+        try {
+            for (long pid : Proc.userSpacePids())
+                if (Proc.hasName(pid, SESSION) && Proc.uid(pid).stream().anyMatch(SystemAccounts::isInPersonalRange))
+                    return true;
+            return false;
+        } catch (IOException unknown) {
+            return true;
+        }
+    }
+
+    /// Returns up to `MAX_PROCESSES` verified processes, ordered by pid.
+    List<RSession> all() throws IOException {
+        List<Long> candidates = new ArrayList<>();
+        List<Long> pids = Proc.pids();
+        pids.sort(null);
+        for (long pid : pids) {
+            Optional<ProcStat> stat = Proc.stat(pid).filter(it -> !it.isDead());
+            if (stat.isEmpty()) continue;
+            if (stat.get().name().equals(SERVER)) recordInstallation(pid);
+            else if (stat.get().name().equals(SESSION) && candidates.size() < MAX_PROCESSES) candidates.add(pid);
+        }
+        List<RSession> verified = new ArrayList<>();
+        for (long pid : candidates) verify(pid).ifPresent(verified::add);
+        return verified;
+    }
+
+    List<RSession.Location> locations() throws IOException {
+        List<RSession.Location> all = new ArrayList<>();
+        for (RSession session : all()) {
+            Optional<String> directory = Proc.link(session.pid(), "cwd")
+                    .filter(it -> it.getBytes(StandardCharsets.UTF_8).length <= MAX_PATH_BYTES);
+            Optional<String> program = Proc.link(session.pid(), "exe");
+            if (directory.isPresent() && program.isPresent())
+                all.add(new RSession.Location(session, directory.get(), program.get()));
+        }
+        return all;
+    }
+
+    /// If the process is the system's `rserver`, remembers the directory of its executable. The genuine `rsession`
+    /// executable is in the same directory.
+    private void recordInstallation(long pid) {
+        var uid = Proc.uid(pid);
+        if (uid.isEmpty()
+                || uid.getAsInt() != self
+                        && SystemAccounts.of(uid.getAsInt())
+                                .filter(Account::isPersonal)
+                                .isPresent()) return;
+        Proc.link(pid, "exe")
+                .map(Path::of)
+                .filter(program -> program.endsWith(SERVER) && installations.size() < MAX_INSTALLATIONS)
+                .ifPresent(
+                        program -> installations.add(program.resolveSibling("").normalize()));
+    }
+
+    private Optional<RSession> verify(long pid) {
+        Optional<ProcStat> stat =
+                Proc.stat(pid).filter(it -> !it.isDead() && it.name().equals(SESSION));
+        var uid = Proc.uid(pid);
+        if (stat.isEmpty() || uid.isEmpty() || !isAllowed(uid.getAsInt())) return Optional.empty();
+        boolean installed = Proc.link(pid, "exe")
+                .map(Path::of)
+                .filter(program -> program.endsWith(SESSION) && isInstalled(program))
+                .isPresent();
+        return installed ? Optional.of(new RSession(pid, stat.get().start(), boot, uid.getAsInt())) : Optional.empty();
+    }
+
+    private boolean isInstalled(Path program) {
+        Path directory = program.getParent();
+        return directory != null && installations.stream().anyMatch(known -> known.equals(directory));
+    }
+
+    private boolean isAllowed(int uid) {
+        return separateUids ? SystemAccounts.of(uid).filter(Account::isPersonal).isPresent() : uid == self;
+    }
+
+    boolean isStillRunning(RSession session) {
+        return session.boot().equals(boot)
+                && verify(session.pid()).filter(session::equals).isPresent();
+    }
+
+    /// Sends a signal to the R process. SIGKILL also goes to all descendants. Other signals do not, because R
+    /// manages its own children. If R has exited, nothing happens.
+    void signal(RSession session, Signal signal) throws IOException {
+        if (!session.boot().equals(boot)) return;
+        List<ProcStat> processTree = signal == Signal.KILL ? processTree(session) : List.of();
+        NativeCalls.signal(session.pid(), SessionSignals.number(signal), () -> isStillRunning(session));
+        for (ProcStat child : processTree)
+            if (child.pid() != session.pid())
+                NativeCalls.signal(child.pid(), SessionSignals.number(signal), () -> isSame(child, session.uid()));
+    }
+
+    private static boolean isSame(ProcStat process, int uid) {
+        return Proc.runsAs(process.pid(), uid)
+                && Proc.stat(process.pid())
+                        .filter(now -> now.start() == process.start())
+                        .isPresent();
+    }
+
+    RSession.Use use(RSession session) throws IOException {
+        List<ProcStat> processTree = processTree(session);
+        if (processTree.isEmpty()) throw new IOException("the rsession process " + session.pid() + " no longer exists");
+        return new RSession.Use(Proc.usage(processTree), activity(session.uid()));
+    }
+
+    /// Returns the process and its descendants with the same uid, or an empty list if the process has exited.
+    private List<ProcStat> processTree(RSession session) throws IOException {
+        if (!isStillRunning(session)) return List.of();
+        Map<Long, List<ProcStat>> children = new HashMap<>();
+        List<ProcStat> processTree = new ArrayList<>();
+        for (long pid : Proc.pids())
+            Proc.stat(pid).filter(it -> !it.isDead()).ifPresent(stat -> {
+                if (pid == session.pid()) processTree.add(stat);
+                children.computeIfAbsent(stat.parent(), any -> new ArrayList<>())
+                        .add(stat);
+            });
+        Set<Long> seen = new HashSet<>(Set.of(session.pid()));
+        for (int i = 0; i < processTree.size() && processTree.size() < MAX_TREE_SIZE; i++)
+            for (ProcStat child : children.getOrDefault(processTree.get(i).pid(), List.of()))
+                if (Proc.runsAs(child.pid(), session.uid()) && seen.add(child.pid())) processTree.add(child);
+        return processTree;
+    }
+
+    String runWorkspaceScript(int uid, WorkspaceScript.Action action) throws IOException {
+        Account account = SystemAccounts.of(uid)
+                .filter(_ -> isAllowed(uid))
+                .orElseThrow(() -> new IOException("uid " + uid + " is not a personal system account"));
+        String directory = account.home().resolve(DATA_HOME).toString();
+        return runAs(account, WorkspaceScript.TEXT, action.argument(), directory).stream()
+                .findFirst()
+                .orElse("");
+    }
+
+    // ---- Activity
+
+    private Optional<Activity> activity(int uid) {
+        Optional<Account> account = SystemAccounts.of(uid);
+        if (account.isEmpty()) return Optional.empty();
+        try {
+            return newest(readProperties(account.get()), Instant.now());
+        } catch (IOException unreadable) {
+            log.debug("could not read the files of an rsession process uid={} cause={}", uid, unreadable.toString());
+            return Optional.empty();
+        }
+    }
+
+    private List<String> readProperties(Account account) throws IOException {
+        Path directory = account.home().resolve(FILES);
+        if (!separateUids && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return List.of();
+        return runAs(account, READ_PROPERTIES_SCRIPT, directory.toString());
+    }
+
+    private List<String> runAs(Account account, String script, String... arguments) throws IOException {
+        // The timeout prevents a hang if the user has replaced a file with a named pipe.
+        List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", READ_TIMEOUT_SECONDS));
+        if (separateUids) command.addAll(Spawn.dropTo(account.uid(), account.gid()));
+        command.addAll(List.of("/bin/sh", "-c", script, "carrel-look"));
+        command.addAll(List.of(arguments));
+        Process process = SystemCommands.builder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .redirectInput(Path.of("/dev/null").toFile())
+                .start();
+        try (var output = process.getInputStream()) {
+            return new String(output.readNBytes(MAX_READ_BYTES), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /// Returns the activity of an account's most recently used R session. Only sessions whose status files say that
+    /// they are running count.
+    /// @param now the current time. Timestamps in the future are ignored.
+    static Optional<Activity> newest(List<String> lines, Instant now) {
+        Optional<Activity> newest = Optional.empty();
+        Instant last = Instant.MIN;
+        for (String line : lines) {
+            String[] fields = line.split("\t", -1);
+            if (fields.length != 8) continue;
+            RSessionProperties properties =
+                    new RSessionProperties(fields[0], fields[1], fields[2], fields[3], fields[4]);
+            if (!properties.isRunning()) continue;
+            Optional<Instant> used = Stream.concat(properties.startedAt().stream(), seconds(fields[5]))
+                    .filter(time -> !time.isAfter(now.plus(MAX_CLOCK_SKEW)))
+                    .max(Comparator.naturalOrder());
+            if (used.orElse(Instant.EPOCH).isBefore(last)) continue;
+            last = used.orElse(Instant.EPOCH);
+            Optional<String> project = Optional.of(fields[6]).filter(it -> !it.isBlank() && !it.equals(NO_PROJECT));
+            newest = Optional.of(new Activity(
+                    properties.isExecuting(), properties.isSaving(), used, project.map(RSessions::printable)));
+        }
+        return newest;
+    }
+
+    private static Stream<Instant> seconds(String text) {
+        return text.matches("[0-9]{1,11}") ? Stream.of(Instant.ofEpochSecond(Long.parseLong(text))) : Stream.empty();
+    }
+
+    private static String printable(String text) {
+        String cut = text.length() > 200 ? text.substring(0, 200) : text;
+        return cut.replaceAll("\\p{Cntrl}", "?");
+    }
+}

@@ -1,0 +1,169 @@
+package org.carrel.launch.root;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.carrel.base.file.Durable;
+import org.carrel.domain.home.SnapshotRetention;
+import org.carrel.domain.home.StoredCopy.Content;
+import org.carrel.domain.user.Owner;
+
+/// The directory that holds the replica of one user's home, and snapshots of that replica.
+///
+/// Root owns the directory, so that the user's programs cannot replace its subdirectories with links. Carrel accesses
+/// the user's files inside the subdirectories only with the user's rights.
+///
+/// | name | content |
+/// |---|---|
+/// | `files` | the replica |
+/// | `snapshots/<time>` | the replica as it was until that time; unchanged files are hard links |
+/// | `incoming` | a transfer in progress |
+/// | `complete` | a finished transfer that is about to become `files` |
+/// | `returned` | files that are on their way into the user's home on this node |
+/// | `older/<date>` | old versions of files, left by an earlier Carrel release |
+///
+/// @param separateUids whether each user has a separate uid
+public record ReplicaDirectory(Path root, Owner user, boolean separateUids, LocalHomeFiles.Owners owners) {
+    public static final String CURRENT = "files";
+    static final String INCOMING = "incoming";
+    static final String RETURNED = "returned";
+
+    /// A script that empties a directory, after making its subdirectories writable. The script never changes the
+    /// mode of a file, because other snapshots may share the file through a hard link.
+    private static final String EMPTY_SCRIPT = """
+            find "$1" -xdev -type d ! -perm -u+rwx -exec chmod u+rwx {} \\;
+            exec find "$1" -xdev -mindepth 1 -delete
+            """;
+
+    /// Returns the path of the replica, which may not exist. If a crash interrupted `commit` after the old replica
+    /// was moved away, returns the path of the newly transferred files.
+    Path current() {
+        Path files = root.resolve(CURRENT);
+        Path complete = root.resolve("complete");
+        return Files.notExists(files) && Files.exists(complete) ? complete : files;
+    }
+
+    /// Creates an empty directory for a transfer.
+    /// @param name `INCOMING` or `RETURNED`
+    Path prepare(String name) throws IOException, InterruptedException {
+        Path directory = root.resolve(name);
+        delete(directory);
+        if (Files.notExists(root)) Directories.create(root, separateUids);
+        Files.createDirectory(directory);
+        owners.of(user).chown(directory);
+        SessionDirectory.chmod(directory, SessionDirectory.MODE_SESSION_ONLY);
+        return directory;
+    }
+
+    /// Replaces the replica with the files of the finished transfer. The previous replica becomes a snapshot.
+    void commit(Instant now) throws IOException {
+        Path complete = root.resolve("complete");
+        if (Files.exists(complete)) rotate(now);
+        Files.move(root.resolve(INCOMING), complete, StandardCopyOption.ATOMIC_MOVE);
+        rotate(now);
+    }
+
+    private void rotate(Instant now) throws IOException {
+        retire(now);
+        Durable.rename(root.resolve("complete"), root.resolve(CURRENT));
+    }
+
+    /// Turns the replica into a snapshot.
+    void retire(Instant now) throws IOException {
+        Path files = root.resolve(CURRENT);
+        if (Files.notExists(files)) return;
+        Directories.create(root.resolve("snapshots"), separateUids);
+        Instant time = now;
+        while (Files.exists(snapshot(time))) time = time.plusMillis(1);
+        Files.move(files, snapshot(time), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /// Deletes expired snapshots and the remains of interrupted transfers. If this directory is then empty, deletes
+    /// it too.
+    void prune(Instant now) throws IOException, InterruptedException {
+        for (Instant expired : SnapshotRetention.expired(snapshots(), now)) delete(snapshot(expired));
+        delete(root.resolve(INCOMING));
+        delete(root.resolve(RETURNED));
+        Path older = root.resolve("older");
+        if (Files.exists(older)) run("exec find \"$1\" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} +", older);
+        for (Path directory : List.of(older, root.resolve("snapshots"), root))
+            if (HomesDirectory.content(directory) == Content.EMPTY) Files.delete(directory);
+    }
+
+    /// Deletes rsync's temporary directories from the replica. An earlier Carrel version left them there when a
+    /// transfer was interrupted (rsync(1), `--delay-updates`).
+    void deletePartialFiles() throws IOException, InterruptedException {
+        if (Files.exists(current())) run("exec find \"$1\" -type d -name .~tmp~ -prune -exec rm -rf {} +", current());
+    }
+
+    /// Returns the replica and its snapshots by time. A snapshot shows the files just before the time in its name.
+    /// @param replicaTime the time of the transfer that wrote the replica
+    NavigableMap<Instant, Path> versions(Optional<Instant> replicaTime) throws IOException {
+        NavigableMap<Instant, Path> versions = new TreeMap<>();
+        for (Instant time : snapshots()) versions.put(time.minusMillis(1), snapshot(time));
+        replicaTime.ifPresent(time -> versions.put(time.truncatedTo(ChronoUnit.MILLIS), current()));
+        return versions;
+    }
+
+    /// Finds one of the `versions`, even if it was the replica when it was listed and has since become a snapshot.
+    Optional<Path> version(Instant time, Optional<Instant> replicaTime) throws IOException {
+        NavigableMap<Instant, Path> versions = versions(replicaTime);
+        boolean wasReplica = versions.containsKey(time.minusMillis(1));
+        return Optional.ofNullable(versions.ceilingEntry(time))
+                .filter(found -> wasReplica || found.getKey().equals(time))
+                .map(Map.Entry::getValue);
+    }
+
+    private Path snapshot(Instant time) {
+        return root.resolve("snapshots").resolve(HomesDirectory.TIME.format(time));
+    }
+
+    private List<Instant> snapshots() throws IOException {
+        List<Instant> times = new ArrayList<>();
+        try (Stream<Path> all = Files.list(root.resolve("snapshots"))) {
+            for (Path snapshot : all.toList())
+                try {
+                    times.add(HomesDirectory.TIME.parse(snapshot.getFileName().toString(), Instant::from));
+                } catch (DateTimeParseException renamed) {
+                    // An administrator renamed the snapshot to keep it.
+                }
+        } catch (NoSuchFileException none) {
+            return List.of();
+        }
+        return times;
+    }
+
+    void delete(Path directory) throws IOException, InterruptedException {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return;
+        run(EMPTY_SCRIPT, directory);
+        Files.delete(directory);
+    }
+
+    /// Runs a shell script with the user's rights.
+    void run(String script, Path... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", script, "carrel-replica"));
+        for (Path argument : arguments) command.add(argument.toString());
+        try (UserProgram program = start(command, Map.of())) {
+            program.awaitSuccess("could not update the replica of the home directory of " + user);
+        }
+    }
+
+    UserProgram start(List<String> command, Map<String, String> environment) throws IOException {
+        return UserProgram.start(
+                separateUids ? OptionalInt.of(owners.of(user).uid()) : OptionalInt.empty(), command, environment);
+    }
+}

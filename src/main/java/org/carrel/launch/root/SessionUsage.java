@@ -1,0 +1,52 @@
+package org.carrel.launch.root;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.domain.session.SessionId;
+import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.inside.TerminalCommands;
+import org.carrel.launch.protocol.SessionLeader;
+
+/// Measures the CPU time and memory of each session's processes.
+final class SessionUsage {
+    private static final Duration SAMPLE_AGE = Duration.ofMillis(500);
+
+    private final String boot;
+    private final ProcTable table = new ProcTable(SAMPLE_AGE);
+    private final SessionMemoryCache memory = new SessionMemoryCache(Proc::memoryBytes, System::nanoTime);
+    private final Map<SessionId, CpuClock> clocks = new ConcurrentHashMap<>();
+
+    SessionUsage(String boot) {
+        this.boot = boot;
+    }
+
+    Usage of(SessionLeader leader) throws IOException {
+        List<ProcStat> members = table.members(leader, boot);
+        long ticks = 0;
+        for (ProcStat member : members) ticks += member.cpuTicks();
+        long seen = clocks.computeIfAbsent(leader.id(), id -> new CpuClock()).update(ticks * Proc.NANOS_PER_TICK);
+        return new Usage(
+                seen, memory.bytesOf(leader.id(), members), members.size(), TerminalCommands.anyRunning(members));
+    }
+
+    void forget(SessionId id) {
+        clocks.remove(id);
+        memory.forget(id);
+    }
+
+    /// Keeps a session's total CPU time from decreasing. The measured time drops when a process outside the session
+    /// reaps one of the session's processes.
+    private static final class CpuClock {
+        private long total;
+        private long last;
+
+        synchronized long update(long now) {
+            if (now > last) total += now - last;
+            last = now;
+            return total;
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package org.carrel.launch.root;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.carrel.launch.LaunchException;
+import org.carrel.launch.MemoryRules;
+import org.carrel.launch.PortRelay;
+import org.carrel.launch.protocol.ProcessSpec;
+import org.carrel.launch.protocol.SessionLeader;
+import org.carrel.launch.root.SystemAccounts.Account;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Starts a session's process through a chain of programs. Each program execs the next, so the pid stays the same.
+/// Brackets mark optional steps:
+///
+/// `[systemd-run] -> sh -> setsid -> [PAM] -> [unshare] -> [mounts] -> [nice] -> [setpriv] -> env -> [login
+/// shell -> env] -> sh`
+///
+/// Carrel reads the chain's standard error until the last shell (`Shim`) writes a ready line. That line proves success
+/// without relying on timing. If an earlier step fails, Carrel reports that step's own error message.
+/// @param account the account that runs the process, with its home set to the session's home
+/// @param mountPrefix the command prefix from `PasswdOverlay` and `TmpfsMounts`
+/// @param pam the PAM session for a personal system account, if the settings require one
+/// @param folderGids the gids of the session's group folders
+record Spawn(
+        ProcessSpec job,
+        SessionDirectory sessionDirectory,
+        Account account,
+        boolean separateUids,
+        List<String> mountPrefix,
+        Optional<PamSession> pam,
+        Cgroups.Enrollment enrollment,
+        List<Integer> folderGids) {
+    static final String PATH = "/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin";
+
+    private static final Logger log = LoggerFactory.getLogger(Spawn.class);
+
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    /// The nice value of a session while it starts. The low priority avoids slowing down other sessions. Once the
+    /// session is ready, it gets the normal priority.
+    private static final String NICENESS = "10";
+
+    /// The shells that support `-l` and the syntax in `Shim.LOGIN_SCRIPT`.
+    private static final Set<String> LOGIN_SHELLS = Set.of("sh", "bash", "dash", "ksh", "zsh");
+
+    /// The signals that are reset to their default handling for a session. If a shell starts Carrel in the
+    /// background, Carrel ignores SIGINT and SIGQUIT. Without the reset, sessions would inherit that behavior.
+    private static final String RESET_SIGNALS = "HUP,INT,QUIT,TERM";
+
+    /// Returns a command prefix that switches to the uid and its primary group, without supplementary groups.
+    static List<String> dropTo(int uid) {
+        int gid = Uids.isInCarrelRange(uid)
+                ? uid
+                : SystemAccounts.of(uid).map(Account::gid).orElse(uid);
+        return dropTo(uid, gid);
+    }
+
+    static List<String> dropTo(int uid, int gid) {
+        return dropTo(uid, gid, "--clear-groups");
+    }
+
+    static List<String> dropTo(int uid, int gid, String groups) {
+        return List.of(
+                "/usr/bin/setpriv",
+                "--reuid=" + uid,
+                "--regid=" + gid,
+                groups,
+                "--no-new-privs",
+                "--inh-caps=-all",
+                "--bounding-set=-all");
+    }
+
+    /// Starts the session's process. If the wrapper that applies resource limits fails or times out, the method
+    /// tries again without limits. For the user, a session without limits is better than no session.
+    SessionLeader run(String boot) throws IOException, LaunchException, InterruptedException {
+        if (job.ownNetwork() && !separateUids)
+            throw new LaunchException("the session needs a private network, which is available only if Carrel"
+                    + " is started as root; make the app listen on `{socket}` instead");
+        Attempt attempt = attempt(enrollment.commandPrefix(), boot);
+        if (!enrollment.commandPrefix().isEmpty() && !attempt.errorOutput().contains(Shim.STARTED)) {
+            String reason = attempt.errorOutput().isEmpty()
+                    ? "no response within " + enrollment.timeout().toSeconds() + " s"
+                    : sanitize(attempt.errorOutput());
+            log.warn(
+                    "could not apply resource limits; starting the session without limits session={} reason={}",
+                    job.id(),
+                    reason);
+            attempt = attempt(List.of(), boot);
+        }
+        if (attempt.errorOutput().endsWith(Shim.READY)) return attempt.identity();
+        throw new LaunchException(failureMessage(attempt.errorOutput()));
+    }
+
+    /// @param errorOutput the standard error output until the shim was ready or the launch failed
+    private record Attempt(SessionLeader identity, String errorOutput) {}
+
+    private Attempt attempt(List<String> commandPrefix, String boot) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(commandPrefix);
+        command.addAll(setupCommand());
+        File input = new File("/dev/null");
+        if (pam.isPresent()) {
+            command.addAll(pam.get().command(enrollment.procsFiles()));
+            input = sessionDirectory
+                    .writeInput(PamSession.input(sessionCommand()))
+                    .toFile();
+        } else command.addAll(sessionCommand());
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.redirectInput(input);
+        builder.redirectOutput(
+                ProcessBuilder.Redirect.appendTo(sessionDirectory.log().toFile()));
+        builder.directory(new File("/"));
+        // The requested environment variables are set only after privileges have been dropped.
+        Map<String, String> before = builder.environment();
+        before.clear();
+        before.put("PATH", PATH);
+        before.put(ProcessSpec.MARKER, job.id().value());
+        Process process = builder.start();
+        if (pam.isPresent()) Files.deleteIfExists(input.toPath());
+        long start = Proc.stat(process.pid()).map(ProcStat::start).orElse(0L);
+        SessionLeader identity = new SessionLeader(job.id(), process.pid(), start, boot, account.uid());
+        StartErrors errors = StartErrors.of(process.getErrorStream());
+        boolean ready = false;
+        try {
+            // If the shim starts just as the timeout expires, its output shows that, and no second attempt is made.
+            if (!commandPrefix.isEmpty() && !errors.awaitStart(enrollment.timeout())) process.destroyForcibly();
+            String errorOutput = errors.awaitOutput(START_TIMEOUT);
+            ready = errorOutput.endsWith(Shim.READY);
+            return new Attempt(identity, errorOutput);
+        } finally {
+            // Killing is safe, because the process is a direct child whose pid cannot be reused until this JVM reaps
+            // it.
+            if (!ready) process.destroyForcibly();
+        }
+    }
+
+    private List<String> setupCommand() {
+        return List.of(
+                "/bin/sh",
+                "-c",
+                Shim.SETUP_SCRIPT,
+                "carrel-start",
+                sessionDirectory.exit().toString(),
+                enrollment.procsFiles().stream().map(Path::toString).collect(Collectors.joining(":")),
+                Integer.toString(MemoryRules.oomScore(job.limits())),
+                "setsid");
+    }
+
+    private List<String> sessionCommand() {
+        List<String> command = new ArrayList<>();
+        if (job.ownNetwork())
+            command.addAll(List.of("unshare", "-n", "/bin/sh", "-c", PortRelay.LOOPBACK_UP, "carrel-network"));
+        command.addAll(mountPrefix);
+        if (separateUids) {
+            command.addAll(List.of("nice", "-n", NICENESS));
+            command.addAll(dropTo(account.uid(), account.gid(), groups()));
+        }
+        command.addAll(List.of("/usr/bin/env", "-i", "--default-signal=" + RESET_SIGNALS));
+        command.addAll(assignments(defaultEnvironment()));
+        if (pam.isPresent()) command.add(PamSession.VARIABLES_PLACEHOLDER);
+        if (isPersonalAccount())
+            command.addAll(List.of("/bin/sh", "-c", Shim.LOGIN_SCRIPT, "carrel-login", loginShell(), "/usr/bin/env"));
+        command.addAll(assignments(sessionEnvironment()));
+        String directory = job.directory().isEmpty() ? sessionDirectory.tmp().toString() : job.directory();
+        command.addAll(List.of("/bin/sh", "-c", Shim.SUPERVISE_SCRIPT, "carrel-session", umask(), directory));
+        command.add(isPersonalAccount() ? sessionDirectory.sockets().toString() : "");
+        command.addAll(job.argv());
+        return command;
+    }
+
+    private String groups() {
+        if (!folderGids.isEmpty()) {
+            List<Integer> gids = new ArrayList<>(isPersonalAccount() ? AccountGroups.of(account) : List.of());
+            gids.addAll(folderGids);
+            return gids.stream().map(String::valueOf).collect(Collectors.joining(",", "--groups=", ""));
+        }
+        if (pam.isPresent()) return "--keep-groups"; // Keep the groups that the PAM modules have set.
+        return isPersonalAccount() ? "--init-groups" : "--clear-groups";
+    }
+
+    /// Returns the session's umask, or an empty string to keep the account's own umask.
+    ///
+    /// A uid that Carrel assigned allows group access. This is safe, because its files belong to a private group
+    /// and its sockets belong to the gateway's group. A personal system account keeps its own umask, because other
+    /// users may share its primary group.
+    private String umask() {
+        if (isPersonalAccount()) return "";
+        return separateUids ? "007" : "077";
+    }
+
+    private boolean isPersonalAccount() {
+        return separateUids && !Uids.isInCarrelRange(account.uid());
+    }
+
+    private String loginShell() {
+        String shell = account.shell();
+        return LOGIN_SHELLS.contains(shell.substring(shell.lastIndexOf('/') + 1))
+                ? shell
+                : SystemAccounts.DEFAULT_SHELL;
+    }
+
+    private static List<String> assignments(Map<String, String> environment) {
+        return environment.entrySet().stream()
+                .map(variable -> variable.getKey() + "=" + variable.getValue())
+                .toList();
+    }
+
+    /// Returns the default environment, which PAM and the login shell may change.
+    private Map<String, String> defaultEnvironment() {
+        Map<String, String> environment = new TreeMap<>();
+        environment.put("PATH", PATH);
+        environment.put("HOME", account.home().toString());
+        environment.put("USER", account.name());
+        environment.put("LOGNAME", account.name());
+        environment.put("SHELL", account.shell());
+        environment.put("LANG", "C.UTF-8");
+        Optional.ofNullable(System.getenv("TZ")).ifPresent(zone -> environment.put("TZ", zone));
+        return environment;
+    }
+
+    private Map<String, String> sessionEnvironment() {
+        Map<String, String> environment = new TreeMap<>(job.environment());
+        environment.put("TMPDIR", sessionDirectory.tmp().toString());
+        environment.put(ProcessSpec.MARKER, job.id().value());
+        return environment;
+    }
+
+    private String failureMessage(String errorOutput) {
+        String last = errorOutput
+                .lines()
+                .filter(line -> !line.equals(Shim.STARTED))
+                .reduce((first, second) -> second)
+                .orElse("the process exited without an error message");
+        if (last.contains("can't cd to") || last.contains("cd:"))
+            return "the session's user cannot enter the directory " + job.directory()
+                    + "; check that the directory exists and is readable";
+        return last.startsWith("PAM refuses")
+                ? sanitize(last)
+                : "could not start the session's process: " + sanitize(last);
+    }
+
+    private static String sanitize(String errorOutput) {
+        return errorOutput.replaceAll("\\p{Cntrl}", "?");
+    }
+}

@@ -1,0 +1,64 @@
+package org.carrel.launch.root;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.launch.protocol.ProcessSpec;
+import org.carrel.launch.root.SystemAccounts.Account;
+
+/// Keeps a capped session's files out of the machine's tmpfs mounts. Such files would outlive a kill, and keep using
+/// memory that is guaranteed to other sessions (docs/adr/0098).
+/// @param account the session's account, with the session's home
+record TmpfsMounts(ProcessSpec job, SessionDirectory session, Account account) {
+    private static final String OWN_SHARED_MEMORY = """
+            options=$(findmnt --noheadings --first-only --output VFS-OPTIONS /dev/shm 2>/dev/null)
+            mount -t tmpfs -o "${options:-rw},nosuid,nodev" shm /dev/shm 2>/dev/null
+            """;
+
+    /// Like `/tmp`, the directory `/var/tmp` is shared, outlives a session, and is covered by `UidCleanup`.
+    private static final String TMP_ON_DISK = """
+            in_memory() { [ "$(stat --file-system --format=%T "$1")" = tmpfs ]; }
+            { in_memory /tmp && [ -k /var/tmp ] && ! in_memory /var/tmp && mount --bind /var/tmp /tmp; } 2>/dev/null
+            """;
+
+    private static final Pattern TMP_PATH = Pattern.compile("(^|[\\s=:'\"])/tmp(?![\\w.-])");
+
+    boolean isNeeded() {
+        return getsOwnSharedMemory() || getsTmpOnDisk();
+    }
+
+    /// Returns a command prefix that enters a mount namespace and makes the mounts.
+    /// @param namespace the prefix that creates the namespace. If it is empty, nothing is mounted.
+    List<String> inside(List<String> namespace) {
+        if (namespace.isEmpty() || !isNeeded()) return namespace;
+        String script = (getsOwnSharedMemory() ? OWN_SHARED_MEMORY : "") + (getsTmpOnDisk() ? TMP_ON_DISK : "");
+        List<String> prefix = new ArrayList<>(namespace);
+        prefix.addAll(List.of("/bin/sh", "-c", script + "exec \"$@\"", "carrel-tmpfs"));
+        return prefix;
+    }
+
+    /// A parent of forks has no limit. Its forks inherit its mounts.
+    private boolean getsOwnSharedMemory() {
+        ResourceLimits limits = job.limits();
+        boolean canExceedGuarantee = limits.memoryBytes() == 0 || limits.memoryBytes() > limits.guaranteedBytes();
+        return limits.isCapped() && canExceedGuarantee && !hasDirectoryIn("/dev/shm");
+    }
+
+    /// Sessions with a guarantee are included, so that they see the same files. A personal system account needs
+    /// the machine's `/tmp` for its Kerberos tickets.
+    private boolean getsTmpOnDisk() {
+        return job.limits().isCapped()
+                && Uids.isInCarrelRange(account.uid())
+                && !hasDirectoryIn("/tmp")
+                && Stream.concat(job.argv().stream(), job.environment().values().stream())
+                        .noneMatch(TMP_PATH.asPredicate());
+    }
+
+    private boolean hasDirectoryIn(String mountPoint) {
+        return Stream.of(session.directory(), session.sockets(), account.home(), Path.of(job.directory()))
+                .anyMatch(it -> it.startsWith(mountPoint));
+    }
+}

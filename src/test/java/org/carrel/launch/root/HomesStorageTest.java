@@ -1,0 +1,479 @@
+package org.carrel.launch.root;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.carrel.base.BytePipe;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.StoredCopy;
+import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.domain.user.UserId;
+import org.carrel.launch.GroupFolder;
+import org.carrel.launch.LauncherContract;
+import org.carrel.launch.protocol.HomeRequest;
+import org.carrel.launch.root.SessionDirectory.FileOwner;
+import org.carrel.support.HungDisk;
+import org.carrel.support.LoopDisk;
+import org.carrel.support.Needs;
+import org.carrel.support.SmallDisk;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests homes and uids while their storage is unmounted, copied, replaced or without power.
+@Needs({Needs.Thing.ROOT, Needs.Thing.NAMESPACES})
+class HomesStorageTest {
+    private static final UserId ADA = new UserId("ada");
+    private static final UserId BEN = new UserId("ben");
+    private static final UserId EVE = new UserId("eve");
+    private static final String MOUNT = "mkdir -p server shared; mount --bind server shared";
+
+    @TempDir
+    Path root;
+
+    private Directories local;
+    private Directories shared;
+
+    @BeforeEach
+    void createDirectories() throws IOException {
+        SessionDirectory.chmod(root, 0755);
+        local = Directories.below(Files.createDirectory(root.resolve("state")), root.resolve("run"));
+        shared = local.withHomes(root.resolve("shared"));
+    }
+
+    @AfterEach
+    void unmount() throws Exception {
+        shell("umount -l shared state || true");
+    }
+
+    @ParameterizedTest(name = "upgraded at the same time: {0}")
+    @ValueSource(booleans = {false, true})
+    void nothing_is_written_to_a_bare_mount_point_and_a_late_mount_needs_no_restart(boolean isUpgrade)
+            throws Exception {
+        shell(MOUNT);
+        int ada = save(start(shared), shared, ADA);
+        if (isUpgrade) shell("rm state/homes-identity shared/.labels/.identity");
+        shell("umount shared");
+
+        LocalUserFiles files = start(shared);
+        assertRefused(files);
+        assertThatThrownBy(() -> files.owner(BEN)).isInstanceOf(HomesStorage.Unavailable.class);
+        assertThatThrownBy(() -> GroupDirectoriesTest.open(shared, _ -> false).prepare(new GroupFolder("lab", true)))
+                .isInstanceOf(HomesStorage.Unavailable.class);
+        assertThat(shared.homes()).isEmptyDirectory();
+
+        shell(MOUNT);
+        assertThat(files.storageProblem()).isEmpty();
+        assertThat(save(files, shared, BEN)).isNotEqualTo(ada);
+        assertThat(save(files, shared, ADA)).isEqualTo(ada);
+    }
+
+    @Test
+    void an_unmount_is_noticed_while_running_and_spares_apps_that_need_no_home() throws Exception {
+        shell(MOUNT);
+        LocalUserFiles files = start(shared);
+        save(files, shared, ADA);
+        shell("umount shared");
+        assertRefused(files);
+        SessionDirectory session = SessionDirectory.of(shared, LauncherContract.newId());
+        assertThat(files.home(new HomeRequest(ADA, Optional.empty(), false), session))
+                .isEqualTo(session.tmp());
+    }
+
+    @Test
+    void a_new_node_refuses_a_mount_point_from_fstab_until_it_is_mounted() throws Exception {
+        Path fstab =
+                Files.writeString(root.resolve("fstab"), "# homes\nnas:/h " + shared.homes() + " nfs nofail 0 0\n");
+        HomesStorage storage = new HomesStorage(shared, fstab);
+        assertThat(storage.problem().orElseThrow()).endsWith("is not mounted");
+        shell(MOUNT);
+        assertThat(storage.problem()).isEmpty();
+    }
+
+    @Test
+    void an_unused_directory_gets_no_identity_and_a_second_node_adopts_the_existing_one() throws Exception {
+        Directories second = Directories.below(Files.createDirectory(root.resolve("n2")), local.run())
+                .withHomes(shared.homes());
+        LocalUserFiles early = start(second);
+        assertThat(shared.homes()).isEmptyDirectory();
+        shell(MOUNT);
+        int ada = save(start(shared), shared, ADA);
+        assertThat(save(early, second, ADA)).isEqualTo(ada);
+        shell("cmp state/homes-identity n2/homes-identity");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "rm state/uids", "rm state/homes-identity shared/.labels/.identity"})
+    void users_keep_their_uids_when_the_homes_are_copied_to_shared_storage(String variation) throws Exception {
+        LocalUserFiles before = start(local);
+        int ada = save(before, local, ADA);
+        int ben = save(before, local, BEN);
+        shell("cp -a state/homes shared; " + variation);
+
+        LocalUserFiles files = start(shared);
+        assertThat(save(files, shared, EVE)).isNotIn(ada, ben);
+        assertThat(save(files, shared, BEN)).isEqualTo(ben);
+        assertThat(save(files, shared, ADA)).isEqualTo(ada);
+    }
+
+    @Test
+    void the_uids_of_users_without_a_home_move_to_shared_storage_too() throws Exception {
+        LocalUserFiles before = start(local);
+        int ada = save(before, local, ADA);
+        before.setAside(ADA, true);
+        shell("cp -a state/homes shared; echo " + (ada + 1) + " >state/uids.retired");
+        assertThat(save(start(shared), shared, EVE)).isNotIn(ada, ada + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "rm state/homes-identity state/homes/.labels/.identity"})
+    void shared_storage_without_the_homes_is_refused_until_it_is_accepted(String variation) throws Exception {
+        int ada = save(start(local), local, ADA);
+        shell(variation);
+        LocalUserFiles files = start(shared);
+        assertRefused(files);
+        assertThat(files.storageProblem().orElseThrow().what())
+                .endsWith(local.homes().toString());
+        new HomesStorage(shared).accept();
+        assertThat(save(files, shared, EVE)).isNotEqualTo(ada);
+    }
+
+    @Test
+    void a_uid_from_before_the_switch_does_not_replace_a_system_account() throws Exception {
+        shell("mkdir -p shared/ada; echo ada 70000 >state/uids");
+        start(shared.withAccounts(new SystemAccountMapping(Map.of("ada", "lovelace"))));
+        assertThat(shared.homes().resolve(Uids.FILE)).isEmptyFile();
+    }
+
+    @Test
+    void a_server_without_saved_files_can_switch_at_once() throws Exception {
+        start(local).awaitHome(request(ADA));
+        assertThat(start(shared).present()).isEmpty();
+    }
+
+    @Test
+    void the_outdated_originals_are_refused_after_a_switch() throws Exception {
+        save(start(local), local, ADA);
+        shell("cp -a state/homes shared");
+        start(shared);
+        assertRefused(start(local));
+    }
+
+    @Test
+    void storage_with_another_identity_is_refused() throws Exception {
+        LocalUserFiles files = start(shared);
+        save(files, shared, ADA);
+        shell("echo other >shared/.labels/.identity");
+        assertRefused(files);
+    }
+
+    @Test
+    void a_local_disk_may_be_new_but_must_be_mounted() throws Exception {
+        try (SmallDisk _ = new SmallDisk(local.homes())) {
+            save(start(local), local, ADA);
+        }
+        assertRefused(start(local));
+        try (SmallDisk _ = new SmallDisk(local.homes())) {
+            assertThat(start(local).all()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_restore_accepts_a_new_file_server_but_no_bare_mount_point() throws Exception {
+        shell(MOUNT);
+        save(start(shared), shared, ADA);
+        shell("umount shared; mv server lost");
+        HomesStorage storage = new HomesStorage(shared);
+        storage.acceptIfMounted();
+        assertThat(storage.problem()).isPresent();
+        shell(MOUNT);
+        assertThat(storage.problem()).isPresent();
+        storage.acceptIfMounted();
+        assertThat(storage.problem()).isEmpty();
+    }
+
+    @Test
+    void a_uid_that_owns_two_homes_keeps_its_own_and_loses_the_other() throws Exception {
+        int ada = save(start(local), local, ADA);
+        shell("cp -a state/homes shared; cp -a shared/ada shared/ben");
+        LocalUserFiles files = start(shared);
+        assertThat(save(files, shared, ADA)).isEqualTo(ada);
+        shell("! " + readAs(ada, "shared/ben/notes"));
+        new WrongOwners(shared, shared.homes().resolve(Uids.FILE)).repair();
+        assertThat(save(files, shared, BEN)).isNotEqualTo(ada);
+    }
+
+    @Test
+    void swapped_homes_and_snapshots_are_locked_and_reported_until_they_are_repaired() throws Exception {
+        int wrong = swapUids();
+        String snapshot = "shared/.replica.ada/snapshots/1";
+        shell("umask 066; mkdir -p shared/.replica.ada/snapshots; cp -a shared/ada " + snapshot);
+        List<String> notes = List.of("shared/ada/notes", snapshot + "/notes");
+        for (String file : notes) shell(readAs(wrong, file));
+
+        LocalUserFiles files = start(shared);
+        for (String file : notes) shell("! " + readAs(wrong, file));
+        assertThat(files.storageProblem().orElseThrow().what()).endsWith(": .replica.ada, ada, ben");
+        assertThat(files.isIdle()).isFalse();
+        assertThatThrownBy(() -> files.awaitHome(request(ADA))).hasMessageEndingWith("carrel storage --repair");
+        save(files, shared, EVE);
+
+        new WrongOwners(shared, shared.homes().resolve(Uids.FILE)).repair();
+        assertThat(files.storageProblem()).isEmpty();
+        for (String file : notes) shell(readAs(files.owner(ADA).uid(), file) + "; ! " + readAs(wrong, file));
+    }
+
+    @Test
+    void correcting_the_uid_file_unlocks_the_homes() throws Exception {
+        int ada = swapUids();
+        LocalUserFiles files = start(shared);
+        shell("mv shared/uids~ shared/uids; touch -d yesterday shared/uids");
+        files.all();
+        assertThat(save(files, shared, ADA)).isEqualTo(ada);
+    }
+
+    /// Returns the uid that owns Ada's files and is now assigned to Ben.
+    private int swapUids() throws Exception {
+        LocalUserFiles files = start(shared);
+        int ada = save(files, shared, ADA);
+        save(files, shared, BEN);
+        shell(
+                "chmod 600 shared/ada/notes; chgrp 100 shared/ada/notes; sed -i~ 's/ada/ben/; t; s/ben/ada/' shared/uids");
+        return ada;
+    }
+
+    private static String readAs(int uid, String file) {
+        return "setpriv --reuid=" + uid + " --regid=" + uid + " --clear-groups cat " + file;
+    }
+
+    @Test
+    void the_originals_under_a_mount_point_are_refused_until_they_are_accepted() throws Exception {
+        save(start(shared), shared, ADA);
+        shell("cp -a shared server; " + MOUNT);
+        LocalUserFiles files = start(shared);
+        shell("umount shared");
+        assertRefused(files);
+        new HomesStorage(shared).accept();
+        assertThat(files.present()).containsExactly(ADA);
+    }
+
+    @Test
+    void an_original_state_directory_under_a_mount_point_is_recognized_through_fstab() throws Exception {
+        save(start(local), local, ADA);
+        Path fstab = Files.writeString(root.resolve("fstab"), "/dev/sdb " + local.state() + " ext4 nofail 0 0\n");
+        HomesStorage storage = new HomesStorage(local, fstab);
+        assertThat(storage.problem().orElseThrow()).endsWith("is not mounted");
+        storage.accept();
+        assertThat(storage.problem()).isEmpty();
+    }
+
+    @Test
+    void a_whole_state_directory_can_move_off_its_own_disk() throws Exception {
+        shell("mkdir -m 755 disk; mount --bind disk state");
+        save(start(local), local, ADA);
+        shell("umount state; cp -a disk/. state");
+        assertThat(start(local).present()).containsExactly(ADA);
+    }
+
+    @ParameterizedTest
+    @Needs(Needs.Thing.RSYNC)
+    @CsvSource({"true, false", "chmod 0 shared/ada/notes, true", "mkdir -m 0 shared/ada/closed, true"})
+    void a_returned_home_has_work_of_its_own_only_if_some_of_it_was_unreadable(String change, boolean hasOwnWork)
+            throws Exception {
+        LocalUserFiles files = start(shared);
+        save(files, shared, ADA);
+        shell(change + "; echo lineage home >shared/.labels/ada");
+        files.hold(files.find(ADA, StoredCopy.Kind.HOME), false);
+        StoredCopy held = files.all().getFirst();
+        files.awaitHome(request(ADA));
+        try (ExecutorService sender = Executors.newVirtualThreadPerTaskExecutor();
+                BytePipe sent = new BytePipe();
+                BytePipe replies = new BytePipe()) {
+            Future<Boolean> returned = sender.submit(() -> {
+                try (sent) {
+                    files.serve(held, ADA, replies.input(), sent.output());
+                }
+                return files.relabel(held, HomeLabel.NONE);
+            });
+            files.receiveIntoFolder(ADA, "from n1", 1 << 30, sent.input(), replies.output());
+            assertThat(returned.get()).isTrue();
+        }
+        assertThat(files.formerCopies().getFirst().label().lineage().isPresent())
+                .isEqualTo(hasOwnWork);
+    }
+
+    @Test
+    @Needs(Needs.Thing.FUSE)
+    void a_hung_home_does_not_block_a_new_user() throws Exception {
+        LocalUserFiles files = start(shared);
+        int ada = save(files, shared, ADA);
+        try (HungDisk _ = HungDisk.at(shared.homes().resolve("ada"))) {
+            assertThat(save(files, shared, BEN)).isNotEqualTo(ada);
+        }
+    }
+
+    @Test
+    @Needs(Needs.Thing.LOOP_DEVICE)
+    void an_unpacked_home_survives_a_power_cut() throws Exception {
+        try (LoopDisk disk = new LoopDisk(local.homes())) {
+            LocalUserFiles files = start(local);
+            save(files, local, ADA);
+            ByteArrayOutputStream archive = new ByteArrayOutputStream();
+            files.pack(ADA, archive);
+            files.unpack(BEN, new ByteArrayInputStream(archive.toByteArray()));
+            disk.cutPower();
+            assertThat(local.homes().resolve("ben/notes")).hasContent("ada");
+        }
+    }
+
+    @Test
+    @Needs(Needs.Thing.LOOP_DEVICE)
+    void moved_homes_keep_their_uids_and_survive_a_power_cut() throws Exception {
+        LocalUserFiles before = start(local);
+        save(before, local, ADA);
+        int ben = save(before, local, BEN);
+        try (LoopDisk disk = new LoopDisk(shared.homes())) {
+            shell("mkdir -p state/homes/.replica.ada state/homes/ada/.replica.x shared/.moving/homes/interrupted");
+            moveHomes();
+            disk.cutPower();
+            assertThat(shared.homes().toFile().list()).containsOnly("ada", "ben", ".labels", "uids", "lost+found");
+            assertThat(shared.homes().resolve("ben/notes")).hasContent("ben");
+            assertThat(shared.homes().resolve("ada/.replica.x")).exists();
+            assertThat(save(start(shared), shared, BEN)).isEqualTo(ben);
+            assertRefused(start(local));
+            assertThat(new SharedHomesCopy(local, shared.homes()).isDone()).isTrue();
+            assertThatThrownBy(this::moveHomes).hasMessageContaining("last used those in " + shared.homes());
+        }
+    }
+
+    @Test
+    void a_group_folder_with_its_own_mount_moves_with_the_homes_only_while_it_is_mounted() throws Exception {
+        save(start(local), local, ADA);
+        String mount = "mount --bind disk state/homes/.folders/lab";
+        shell("mkdir -p shared disk state/homes/.folders/lab; echo work >disk/data; " + mount);
+        try {
+            new FolderStorage(local.homes()).accept(new GroupFolder("lab", true));
+            shell("umount state/homes/.folders/lab");
+            assertThatThrownBy(this::moveHomes).hasMessageContaining("lab is not mounted");
+            shell(mount);
+            moveHomes();
+        } finally {
+            shell("umount state/homes/.folders/lab || true");
+        }
+        assertThat(shared.writableFolders().resolve("lab/data")).hasContent("work");
+        assertThat(new FolderStorage(shared.homes()).problems()).isEmpty();
+    }
+
+    @Test
+    void a_move_that_was_interrupted_between_two_homes_continues_with_the_current_files() throws Exception {
+        save(start(local), local, ADA);
+        shell("mkdir -p shared/.moving/homes shared/ada; echo outdated >shared/ada/notes");
+        shell("echo ada >shared/.moving/installing");
+        assertThat(new SharedHomesCopy(local, shared.homes()).isDone()).isFalse();
+        moveHomes();
+        assertThat(shared.homes().resolve("ada/notes")).hasContent("ada");
+    }
+
+    @Test
+    void homes_are_not_moved_over_other_homes() throws Exception {
+        save(start(local), local, ADA);
+        shell("mkdir -p shared/ada");
+        assertThatThrownBy(this::moveHomes).hasMessageContaining("ada already exists");
+    }
+
+    @Test
+    void a_damaged_copy_of_the_homes_is_not_used() throws Exception {
+        save(start(local), local, ADA);
+        shell("""
+                mkdir -p shared/.moving; cp -a state/homes shared/.moving/
+                printf bad >shared/.moving/homes/ada/notes; touch -r state/homes/ada/notes shared/.moving/homes/ada/notes
+                """);
+        assertThatThrownBy(this::moveHomes).hasMessageContaining("ada/notes differs");
+        assertThat(new HomesStorage(local).problem()).isEmpty();
+        assertRefused(start(shared));
+    }
+
+    @Test
+    void homes_are_not_moved_under_a_running_session() throws Exception {
+        save(start(local), local, ADA);
+        shell("mkdir shared");
+        ProcessBuilder builder = new ProcessBuilder("cat");
+        builder.environment().put("HOME", local.homes().resolve("ada").toString());
+        Process session = builder.start();
+        try {
+            assertThatThrownBy(this::moveHomes).hasMessageContaining("process " + session.pid());
+        } finally {
+            session.destroy();
+        }
+    }
+
+    @Test
+    void a_local_disk_passes_the_trial_and_keeps_no_trace_of_it() throws Exception {
+        shell("mkdir -m 700 shared");
+        assertThat(StorageTrial.run(shared.homes())).isEmpty();
+        assertThat(shared.homes()).isEmptyDirectory();
+    }
+
+    private void moveHomes() throws Exception {
+        SharedHomesCopy copy = new SharedHomesCopy(local, shared.homes());
+        copy.check();
+        copy.run();
+    }
+
+    private static void assertRefused(LocalUserFiles files) throws IOException {
+        assertThatThrownBy(() -> files.awaitHome(request(ADA))).hasMessageContaining("are not available");
+        assertThatThrownBy(files::present).isInstanceOf(HomesStorage.Unavailable.class);
+        assertThatThrownBy(files::all).isInstanceOf(HomesStorage.Unavailable.class);
+        assertThatThrownBy(() -> files.unpack(ADA, InputStream.nullInputStream()))
+                .isInstanceOf(HomesStorage.Unavailable.class);
+        assertThat(files.storageProblem()).isPresent();
+    }
+
+    private LocalUserFiles start(Directories directories) throws IOException {
+        Path uids = (directories.equals(local) ? local.state() : directories.homes()).resolve(Uids.FILE);
+        LocalUserFiles files = new LocalUserFiles(
+                directories,
+                Optional.of(Uids.forHomes(directories, uids)),
+                FileOwner.self(),
+                new UserFileDeleter(true));
+        files.openIfAvailable();
+        return files;
+    }
+
+    /// Saves a file in the user's home, and returns the user's uid.
+    private static int save(LocalUserFiles files, Directories directories, UserId user) throws Exception {
+        files.awaitHome(request(user));
+        FileOwner owner = files.owner(user);
+        owner.chown(Files.writeString(directories.homes().resolve(user + "/notes"), user.value()));
+        return owner.uid();
+    }
+
+    private static HomeRequest request(UserId user) {
+        return new HomeRequest(user, Optional.empty(), true);
+    }
+
+    private void shell(String script) throws Exception {
+        Process shell = new ProcessBuilder("/bin/sh", "-ec", script)
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = shell.inputReader().readAllAsString();
+        assertThat(shell.waitFor()).as(output).isZero();
+    }
+}

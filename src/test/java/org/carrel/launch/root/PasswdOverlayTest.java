@@ -1,0 +1,132 @@
+package org.carrel.launch.root;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.UserId;
+import org.carrel.launch.LaunchSpec;
+import org.carrel.launch.LauncherContract;
+import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.launch.root.SessionDirectory.FileOwner;
+import org.carrel.support.AccountFiles;
+import org.carrel.support.Await;
+import org.carrel.support.Needs;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the user name that a session sees when its UID has no system account.
+@Needs(Needs.Thing.NAMESPACES)
+class PasswdOverlayTest {
+    @TempDir
+    Path temporary;
+
+    private final SessionId id = LauncherContract.newId();
+    private Directories directories;
+    private ProcessLauncher launcher;
+
+    @BeforeEach
+    void open() throws Exception {
+        SessionDirectory.chmod(temporary, 0711);
+        directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        launcher.close();
+    }
+
+    private LocalProcessControl processControl(Path etc) throws Exception {
+        LocalProcessControl processControl = LocalProcessControl.ofRoot(
+                directories,
+                FileOwner.self(),
+                new Uids(temporary.resolve("state/uids")),
+                Cgroups.none(),
+                new PasswdOverlay(etc));
+        launcher = ProcessLauncher.of(directories, processControl);
+        return processControl;
+    }
+
+    private Handle run(String script) throws Exception {
+        return launcher.launch(new LaunchSpec(
+                id,
+                new UserId("ada"),
+                List.of("/bin/sh", "-c", script),
+                Map.of(),
+                "",
+                new Endpoint.Unix(directories.socketDirectory(id) + "/s"),
+                Map.of(),
+                ResourceLimits.NONE));
+    }
+
+    private String log() throws Exception {
+        return Files.readString(launcher.log(id));
+    }
+
+    @Test
+    void a_uid_without_an_account_has_a_name_a_group_and_a_home() throws Exception {
+        processControl(Path.of("/etc"));
+        Handle handle;
+        try (AccountFiles _ = AccountFiles.lock()) {
+            handle = run("whoami; id -gn; getent passwd \"$(id -u)\" | cut -d: -f6; echo \"$HOME\"; echo said");
+            Await.until("its words", () -> log().contains("said"));
+        }
+        String home = directories.homes().resolve("ada").toString();
+        assertThat(log().lines()).containsExactly("ada", "ada", home, home, "said");
+        launcher.clean(id, handle);
+        assertThat(Files.readString(Path.of("/etc/passwd"))).doesNotContain(home);
+    }
+
+    @Test
+    void the_name_stays_when_the_machine_gets_another_account() throws Exception {
+        Path etc = Files.createDirectory(temporary.resolve("etc"));
+        SessionDirectory.chmod(etc, 0755);
+        replace(etc, "root:x:0:0::/root:/bin/sh\n");
+        LocalProcessControl processControl = processControl(etc);
+        Handle handle = run("while sleep 0.1; do cat " + etc + "/passwd | tr '\\n' ' '; echo; done");
+        Await.until("its name", () -> log().contains("ada:x:"));
+        try (PasswdFileWatcher _ = PasswdFileWatcher.open(processControl)) {
+            replace(etc, "root:x:0:0::/root:/bin/sh\nnew:x:1001:1001::/home/new:/bin/sh\n");
+            Await.until(
+                    "both", () -> log().lines().anyMatch(line -> line.contains("ada:x:") && line.contains("new:x:")));
+        }
+        // Change the files while they are not being watched.
+        replace(etc, "last:x:1002:1002::/home/last:/bin/sh\n");
+        try (PasswdFileWatcher _ = PasswdFileWatcher.open(processControl)) {
+            Await.until(
+                    "both", () -> log().lines().anyMatch(line -> line.contains("ada:x:") && line.contains("last:x:")));
+        }
+        PasswdFileWatcher.WatchFactory exhausted = () -> {
+            throw new IOException("User limit of inotify instances reached");
+        };
+        try (PasswdFileWatcher _ = PasswdFileWatcher.open(processControl, exhausted)) {
+            for (String name : List.of("first", "second")) {
+                replace(etc, name + ":x:1003:1003::/home/other:/bin/sh\n");
+                Await.until(
+                        "polling has found the account",
+                        () -> log().lines().anyMatch(line -> line.contains("ada:x:") && line.contains(name + ":x:")));
+            }
+        }
+        assertThat(Files.readString(etc.resolve("passwd"))).doesNotContain("ada");
+        launcher.clean(id, handle);
+    }
+
+    /// Replaces the account files atomically, as useradd does.
+    private static void replace(Path etc, String passwd) throws Exception {
+        for (String file : List.of("passwd", "group")) {
+            Path fresh = Files.writeString(etc.resolve(file + "+"), passwd);
+            SessionDirectory.chmod(fresh, 0644);
+            Files.move(fresh, etc.resolve(file), StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+}

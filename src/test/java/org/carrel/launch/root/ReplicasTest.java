@@ -1,0 +1,321 @@
+package org.carrel.launch.root;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.carrel.support.Needs.Thing.RSYNC;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.home.Lineage;
+import org.carrel.domain.home.StoredCopy.Kind;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.UserId;
+import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.launch.storage.ReplicaFiles;
+import org.carrel.support.LoopDisk;
+import org.carrel.support.Needs;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests replication between the directories of two nodes with the real rsync, using pipes instead of a network.
+@Needs(RSYNC)
+class ReplicasTest {
+    private static final UserId ADA = new UserId("ada");
+    private static final long FAST = 1 << 30;
+    private static final Instant NOW = Instant.parse("2026-01-02T10:00:00Z");
+    private static final HomeLabel.Transfer TRANSFER =
+            new HomeLabel.Transfer(new NodeName("n1"), NOW, Instant.EPOCH, "");
+
+    @TempDir
+    Path root;
+
+    private ProcessLauncher n1;
+    private ProcessLauncher n2;
+    private Path home;
+    private Path replica;
+
+    @BeforeEach
+    void open() throws IOException {
+        n1 = ProcessLauncher.ofOneUid(Directories.below(root.resolve("n1"), root.resolve("r1")));
+        n2 = ProcessLauncher.ofOneUid(Directories.below(root.resolve("n2"), root.resolve("r2")));
+        home = n1.home(ADA);
+        replica = n2.home(ADA).resolveSibling(".replica.ada");
+        Files.createDirectories(home);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        n1.close();
+        n2.close();
+    }
+
+    private interface Receiving<T> {
+        T over(ReplicaFiles files, InputStream from, OutputStream to) throws Exception;
+    }
+
+    private <T> T between(Receiving<T> receiving) throws Exception {
+        Pipe there = Pipe.open();
+        Pipe back = Pipe.open();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                InputStream fromHome = Channels.newInputStream(there.source());
+                OutputStream toHome = Channels.newOutputStream(back.sink())) {
+            threads.submit(() -> {
+                n1.replicas()
+                        .serve(
+                                n1.copies().find(ADA, Kind.HOME),
+                                ADA,
+                                Channels.newInputStream(back.source()),
+                                Channels.newOutputStream(there.sink()));
+                return null;
+            });
+            return receiving.over(n2.replicas(), fromHome, toHome);
+        }
+    }
+
+    private String copy() throws Exception {
+        return copy(HomeLabel.NONE.with(Lineage.start(UUID.randomUUID())));
+    }
+
+    /// Replicates the home directory and returns the description of any missing files.
+    private String copy(HomeLabel label) throws Exception {
+        return between((files, from, to) -> {
+            files.receive(ADA, label.with(TRANSFER), FAST, from, to);
+            return n2.copies()
+                    .find(ADA, Kind.REPLICA)
+                    .label()
+                    .transfer()
+                    .orElseThrow()
+                    .missing();
+        });
+    }
+
+    private boolean returned() throws Exception {
+        return between((files, from, to) -> files.receiveIntoFolder(ADA, "from n1", FAST, from, to))
+                .isPresent();
+    }
+
+    @Test
+    @Needs({RSYNC, Needs.Thing.ROOT, Needs.Thing.LOOP_DEVICE})
+    void new_files_in_a_replica_survive_a_power_cut_even_if_they_are_hard_links() throws Exception {
+        Files.createLink(home.resolve("link"), Files.writeString(home.resolve("thesis"), "work"));
+        try (LoopDisk disk = new LoopDisk(replica)) {
+            copy();
+            disk.cutPower();
+            assertThat(replica.resolve("files").resolve("thesis")).hasContent("work");
+        }
+    }
+
+    @Test
+    void a_replica_omits_only_caches_special_files_and_excluded_files() throws Exception {
+        Files.createDirectories(home.resolve("a directory"));
+        Files.writeString(home.resolve("a directory/ü\n'$x"), "dear");
+        Files.createSymbolicLink(home.resolve("link"), Path.of("/nowhere/at all"));
+        Files.writeString(home.resolve("run.sh"), "#!/bin/sh\n").toFile().setExecutable(true);
+        Files.createDirectories(home.resolve(".cache"));
+        Files.writeString(home.resolve(".cache/page"), "made again");
+        Files.writeString(home.resolve("large"), "left out by its user");
+        Files.writeString(home.resolve(".rsync-filter"), "- /large\n");
+        assertThat(new ProcessBuilder("mkfifo", home.resolve("fifo").toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        assertThat(copy()).isEmpty();
+        Path files = replica.resolve("files");
+        assertThat(files.resolve("a directory/ü\n'$x")).hasContent("dear");
+        assertThat(Files.readSymbolicLink(files.resolve("link"))).isEqualTo(Path.of("/nowhere/at all"));
+        assertThat(files.resolve("run.sh").toFile().canExecute()).isTrue();
+        try (Stream<Path> all = Files.list(files)) {
+            assertThat(all.map(path -> path.getFileName().toString()))
+                    .containsExactlyInAnyOrder("a directory", "link", "run.sh", ".rsync-filter");
+        }
+    }
+
+    @Test
+    void replaced_and_deleted_files_are_kept_in_a_snapshot() throws Exception {
+        Files.writeString(home.resolve("note"), "first");
+        Files.writeString(home.resolve("gone"), "deleted by mistake");
+        Files.writeString(home.resolve("same"), "stored once");
+        copy();
+        Files.writeString(home.resolve("note"), "written half");
+        Files.delete(home.resolve("gone"));
+        copy();
+        assertThat(replica.resolve("files/note")).hasContent("written half");
+        assertThat(replica.resolve("files/gone")).doesNotExist();
+        Path older;
+        try (Stream<Path> days = Files.list(replica.resolve("snapshots"))) {
+            older = days.findFirst().orElseThrow();
+        }
+        assertThat(older.resolve("note")).hasContent("first");
+        assertThat(older.resolve("gone")).hasContent("deleted by mistake");
+        assertThat(Files.isSameFile(older.resolve("same"), replica.resolve("files/same")))
+                .isTrue();
+    }
+
+    @Test
+    void a_restore_makes_the_replica_the_home_and_sets_the_old_directory_aside() throws Exception {
+        Files.writeString(home.resolve("note"), "dear");
+        copy();
+        Path there = n2.home(ADA);
+        Files.createDirectories(there);
+        Files.writeString(there.resolve("of before"), "kept");
+        n2.replicas().restore(ADA);
+        assertThat(there.resolve("note")).hasContent("dear");
+        assertThat(there.resolve("of before")).doesNotExist();
+        assertThatThrownBy(() -> n2.replicas().restore(ADA)).hasMessageContaining("no replica");
+        n2.replicas().prune(ADA, true, NOW);
+        assertThat(replica).doesNotExist();
+        assertThat(there.resolve("note")).hasContent("dear");
+    }
+
+    @Test
+    void a_returned_file_that_differs_only_in_its_content_is_kept() throws Exception {
+        Path note = Files.writeString(home.resolve("note"), "x = 1");
+        copy();
+        n2.replicas().restore(ADA);
+        Files.setLastModifiedTime(
+                Files.writeString(n2.home(ADA).resolve("note"), "x = 2"), Files.getLastModifiedTime(note));
+        assertThat(returned()).isTrue();
+        assertThat(n2.home(ADA).resolve("from n1/note")).hasContent("x = 1");
+    }
+
+    @Test
+    void differing_files_from_a_returning_node_are_placed_in_a_separate_folder() throws Exception {
+        Files.writeString(home.resolve("same"), "the same");
+        Files.writeString(home.resolve("large"), "left out of replicas");
+        Files.writeString(home.resolve(".rsync-filter"), "- /large\n");
+        Files.writeString(home.resolve("note"), "before");
+        copy();
+        n2.replicas().restore(ADA);
+        Path there = n2.home(ADA);
+        assertThat(there.resolve("large")).doesNotExist();
+        Files.copy(home.resolve("large"), there.resolve("large"), StandardCopyOption.COPY_ATTRIBUTES);
+        assertThat(returned()).isFalse();
+        assertThat(there.resolve("from n1")).doesNotExist();
+
+        Files.delete(there.resolve("large"));
+        Files.createDirectories(home.resolve("empty"));
+        Files.writeString(home.resolve("note"), "written before the machine died");
+        Files.writeString(there.resolve("note"), "written since");
+        assertThat(returned()).isTrue();
+        assertThat(there.resolve("note")).hasContent("written since");
+        try (Stream<Path> beside = Files.list(there.resolve("from n1"))) {
+            assertThat(beside).containsExactlyInAnyOrder(there.resolve("from n1/note"), there.resolve("from n1/large"));
+        }
+        assertThat(there.resolve("from n1/note")).hasContent("written before the machine died");
+    }
+
+    @Test
+    void an_interrupted_transfer_fails_and_leaves_the_replica_intact() throws Exception {
+        Files.writeString(home.resolve("note"), "first");
+        copy();
+        assertThatThrownBy(() -> n2.replicas()
+                        .receive(
+                                ADA,
+                                HomeLabel.NONE.with(TRANSFER),
+                                FAST,
+                                InputStream.nullInputStream(),
+                                OutputStream.nullOutputStream()))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("could not copy the home directory");
+        assertThat(replica.resolve("files/note")).hasContent("first");
+        assertThat(Files.exists(replica, LinkOption.NOFOLLOW_LINKS)).isTrue();
+    }
+
+    @Test
+    void an_obsolete_replica_stays_for_a_week_as_a_snapshot() throws Exception {
+        Files.writeString(Files.createDirectory(home.resolve("read-only")).resolve("note"), "dear");
+        home.resolve("read-only").toFile().setReadOnly();
+        copy();
+        n2.replicas().prune(ADA, true, NOW);
+        assertThat(replica.resolve("files")).doesNotExist();
+        assertThat(replica.resolve("snapshots/20260102-100000-000/read-only/note"))
+                .hasContent("dear");
+        n2.replicas().prune(ADA, false, NOW.plus(Duration.ofDays(9)));
+        assertThat(replica).doesNotExist();
+        assertThat(n2.copies().all()).isEmpty();
+        home.resolve("read-only").toFile().setWritable(true);
+    }
+
+    @Test
+    void an_empty_home_from_an_earlier_version_does_not_replace_the_replica() throws Exception {
+        Files.writeString(home.resolve("note"), "dear");
+        copy(HomeLabel.NONE);
+        Files.delete(home.resolve("note"));
+        assertThatThrownBy(() -> copy(HomeLabel.NONE)).hasMessageContaining("is empty");
+        assertThat(replica.resolve("files/note")).hasContent("dear");
+    }
+
+    @Test
+    void the_partial_files_of_an_earlier_version_are_deleted() throws Exception {
+        Files.writeString(
+                Files.createDirectories(replica.resolve("files/.~tmp~")).resolve("large"), "half");
+        Files.writeString(replica.resolve("files/note"), "dear");
+        n2.replicas().prune(ADA, false, NOW);
+        assertThat(replica.resolve("files/.~tmp~")).doesNotExist();
+        assertThat(replica.resolve("files/note")).hasContent("dear");
+    }
+
+    @Test
+    void a_crash_between_the_two_renames_leaves_a_usable_replica() throws Exception {
+        Files.writeString(home.resolve("note"), "first");
+        copy();
+        Files.move(replica.resolve("files"), replica.resolve("complete"));
+        assertThat(n2.copies().find(ADA, Kind.REPLICA).exists()).isTrue();
+        Files.writeString(home.resolve("note"), "the second");
+        copy();
+        assertThat(replica.resolve("files/note")).hasContent("the second");
+        assertThat(replica.resolve("complete")).doesNotExist();
+    }
+
+    @Test
+    void the_label_travels_in_the_archive_and_an_ordinary_tar_ignores_it() throws Exception {
+        Files.writeString(home.resolve("note"), "dear");
+        n1.awaitHome(ADA);
+        Path archive = root.resolve("home.tar");
+        try (OutputStream to = Files.newOutputStream(archive)) {
+            n1.homes().pack(ADA, to);
+        }
+        try (InputStream from = Files.newInputStream(archive)) {
+            n2.homes().unpack(ADA, from);
+        }
+        assertThat(n2.copies().all())
+                .isEqualTo(n1.copies().all())
+                .allMatch(copy -> copy.label().lineage().isPresent());
+
+        Process tar = new ProcessBuilder("tar", "--list", "--file=" + archive)
+                .redirectErrorStream(true)
+                .start();
+        assertThat(tar.getInputStream()).hasContent("./\n./note");
+        assertThat(tar.waitFor()).isZero();
+        try (TarArchiveInputStream entries = new TarArchiveInputStream(Files.newInputStream(archive))) {
+            assertThat(entries.getNextEntry().getName()).isEqualTo("./");
+            assertThat(entries.getNextEntry().getName()).isEqualTo("./note");
+        }
+    }
+
+    @Test
+    void a_home_with_many_files_is_replicated() throws Exception {
+        for (int i = 0; i < 250; i++) Files.writeString(home.resolve("file" + i), "number " + i);
+        assertThat(copy()).isEmpty();
+        try (Stream<Path> all = Files.list(replica.resolve("files"))) {
+            assertThat(all).hasSize(250);
+        }
+    }
+}

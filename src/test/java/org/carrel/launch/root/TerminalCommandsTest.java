@@ -1,0 +1,73 @@
+package org.carrel.launch.root;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.carrel.domain.machine.ResourceLimits;
+import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.SessionId;
+import org.carrel.domain.user.UserId;
+import org.carrel.launch.LaunchSpec;
+import org.carrel.launch.LauncherContract;
+import org.carrel.launch.process.ProcessLauncher;
+import org.carrel.launch.protocol.SessionLeader;
+import org.carrel.support.Await;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Types into a real shell in a real terminal.
+class TerminalCommandsTest {
+    private final SessionId id = LauncherContract.newId();
+
+    @TempDir
+    Path root;
+
+    /// Each case waits until the session has exactly the listed programs, besides those that provide the terminal.
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true                                  | bash       | false
+            bash --norc                           | bash bash  | false
+            sleep 600                             | bash sleep | true
+            sleep 600 &                           | bash sleep | true
+            while true; do sleep 600; done        | bash sleep | true
+            nohup sleep 600 & disown; exit        | sleep      | true
+            setsid dash -c "sleep 600 &"          | bash sleep | false
+            """)
+    void only_a_running_command_counts(String typed, String programs, boolean counts) throws Exception {
+        String terminal =
+                "mkfifo keys; exec 8<>keys; echo \"$1\" >&8; script -qc 'exec bash --norc' /dev/null <&8; read end <&8";
+        try (ProcessLauncher launcher =
+                ProcessLauncher.withoutLimits(Directories.below(root.resolve("state"), root.resolve("run")))) {
+            Handle handle = launcher.launch(new LaunchSpec(
+                    id,
+                    new UserId("ada"),
+                    List.of("/bin/sh", "-c", terminal, "sh", typed),
+                    Map.of(),
+                    "",
+                    launcher.socket(id),
+                    Map.of(),
+                    ResourceLimits.NONE));
+            try {
+                Await.until(
+                        programs,
+                        () -> programsInTerminal(SessionLeader.of(handle)).equals(programs));
+                assertThat(launcher.usage(handle).runsTerminalCommand()).isEqualTo(counts);
+            } finally {
+                launcher.clean(id, handle);
+            }
+        }
+    }
+
+    private static String programsInTerminal(SessionLeader leader) throws IOException {
+        return SessionProcesses.of(leader, leader.boot()).stream()
+                .filter(it -> it.session() != leader.pid())
+                .map(ProcStat::name)
+                .sorted()
+                .collect(Collectors.joining(" "));
+    }
+}
