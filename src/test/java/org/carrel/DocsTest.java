@@ -14,6 +14,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that every link in the documentation has a target. `GuideCommandsTest` checks that the documented commands
 /// exist, and `GuideTest` does the same for settings.
@@ -37,12 +39,16 @@ class DocsTest {
         assertThat(broken).isEmpty();
     }
 
-    @Test
-    void the_readme_lists_every_page_of_the_guide() throws IOException {
-        List<String> listed = findAll(LINK, Files.readString(ROOT.resolve("README.md")), 1);
-        assertThat(files("docs/guide/*.md"))
-                .extracting(page -> ROOT.relativize(page).toString())
-                .isSubsetOf(listed);
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/guide", "docs/adr"})
+    void the_index_lists_every_page_of_its_folder(String folder) throws IOException {
+        Path index = ROOT.resolve(folder).resolve("README.md");
+        List<String> listed = findAll(LINK, prose(index), 1);
+        assertThat(files(folder + "/*.md"))
+                .filteredOn(page -> !page.equals(index)
+                        && !listed.contains(page.getFileName().toString()))
+                .as("the pages that are missing from %s/README.md", folder)
+                .isEmpty();
     }
 
     /// `src/test/package/tutorial` runs the `sh` blocks. It would skip any other block.
