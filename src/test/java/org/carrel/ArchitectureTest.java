@@ -49,7 +49,7 @@ class ArchitectureTest {
         peer/rpc: SHARED cluster/store cluster/trust peer/transport peer/legacy
         launch: SHARED
         launch/protocol: domain base launch
-        launch/root: SHARED launch launch/inside launch/protocol
+        launch/root: domain base launch launch/inside launch/protocol
         launch/process: SHARED launch launch/inside launch/protocol launch/root
         launch/docker: SHARED launch
         launch/inside:
@@ -95,22 +95,6 @@ class ArchitectureTest {
             "java/lang/System.currentTimeMillis",
             "java/util/UUID.randomUUID",
             "java/lang/Math.random");
-
-    /// `StarterCommand` puts no other library on the starter's class path.
-    @Test
-    void the_privileged_starter_uses_only_logging_and_json_libraries() throws IOException {
-        Map<String, ClassModel> unvisited = new TreeMap<>();
-        for (ClassModel model : classes()) unvisited.put(model.thisClass().asInternalName(), model);
-        List<String> used = new ArrayList<>(List.of(ROOT + "launch/root/StarterMain"));
-        for (int i = 0; i < used.size(); i++) {
-            ClassModel model = unvisited.remove(used.get(i));
-            if (model != null) used.addAll(usedTypes(model));
-        }
-        assertThat(Set.copyOf(used))
-                .filteredOn(type -> type.contains("/"))
-                .contains("org/slf4j/Logger")
-                .allMatch(type -> type.matches("(javax?|jdk|org/(carrel|slf4j|jspecify)|com/fasterxml/jackson)/.*"));
-    }
 
     @Test
     void top_level_packages_depend_on_each_other_in_one_direction() throws IOException {
@@ -327,7 +311,7 @@ class ArchitectureTest {
     }
 
     /// Returns every class named in the constant pool, including those in descriptors and signatures.
-    private static Set<String> usedTypes(ClassModel model) {
+    static Set<String> usedTypes(ClassModel model) {
         Set<String> types = new TreeSet<>();
         model.constantPool().forEach(entry -> {
             if (entry instanceof ClassEntry type) types.add(elementOf(type));

@@ -11,11 +11,6 @@ import org.carrel.domain.session.SessionId;
 /// Provides the files that sessions wrote to their working copies of the app directory (docs/adr/0062). It covers the
 /// ended sessions of one node.
 public interface WrittenFiles {
-    /// The maximum number of files kept for one session.
-    int MAX_FILES = 5000;
-    /// The maximum number of bytes kept for one session.
-    int MAX_BYTES = 64 << 20;
-
     int MAX_REPORTS = 50;
     /// The maximum number of bytes that one call to `piece` returns. The limit is small because each response is
     /// held in memory, and the smallest nodes have a heap of 160 MB.

@@ -161,7 +161,7 @@ public final class BackgroundWorkloads {
             return launcher.log(id);
         }
 
-        public Launcher.Usage usage() throws IOException {
+        public Usage usage() throws IOException {
             return launcher.usage(handle);
         }
 

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Launcher.Usage;
 
 /// Inspects and stops the child processes of workloads that fork one process per connection, as Rserve does. All
 /// information comes from the kernel, so Carrel does not have to keep any state when it restarts.

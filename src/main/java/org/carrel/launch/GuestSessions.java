@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.LocalProcesses.Activity;
 
 /// The capability of a launcher that can see sessions that Carrel does not manage.

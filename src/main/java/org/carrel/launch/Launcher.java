@@ -86,24 +86,6 @@ public interface Launcher extends AutoCloseable {
         PORT
     }
 
-    enum Signal {
-        INT,
-        TERM,
-        /// The user-defined signals terminate any program that does not handle them.
-        USR1,
-        USR2,
-        KILL
-    }
-
-    /// @param cpuNanos the total CPU time since the workload started. The value never decreases.
-    /// @param pssBytes the memory usage, measured as proportional set size. Like the limit, it includes swap
-    /// @param runsTerminalCommand see `TerminalCommands`
-    record Usage(long cpuNanos, long pssBytes, int processes, boolean runsTerminalCommand) {
-        public Usage(long cpuNanos, long pssBytes, int processes) {
-            this(cpuNanos, pssBytes, processes, false);
-        }
-    }
-
     record Found(SessionId id, Handle handle) {}
 
     sealed interface WorkloadStatus {

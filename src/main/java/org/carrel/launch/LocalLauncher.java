@@ -14,9 +14,6 @@ import org.carrel.domain.session.SessionId;
 
 /// A launcher whose sessions' files are on this machine, under the same paths for the app and for Carrel.
 public interface LocalLauncher extends Launcher, StartupFiles {
-    /// The name of the startup file that makes a session run in a working copy of the app's files.
-    String WORKING_COPY_SCRIPT = "copy.pl";
-
     /// Returns the session's directory; see `Location.directory`.
     Path directory(SessionId id);
 

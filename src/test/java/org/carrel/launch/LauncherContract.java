@@ -17,7 +17,6 @@ import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;

@@ -63,7 +63,7 @@ public final class MemoryControlChecks {
                 launch("dd if=/dev/zero of=/dev/shm/$CARREL_SESSION bs=1M count=40 && echo written; sleep 600", 0);
         test.awaitLog(writer.spec(), "written");
         Await.until("the file is counted", () -> memory.cappedUse().residentBytes() > 30 * MIB);
-        test.launcher.signal(writer.handle(), Launcher.Signal.KILL);
+        test.launcher.signal(writer.handle(), Signal.KILL);
         Await.until("the file is freed", () -> memory.cappedUse().residentBytes() < 20 * MIB);
         assertThat(accounting.memoryCounters(other.handle()).kills()).isZero();
     }

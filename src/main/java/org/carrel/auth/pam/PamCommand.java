@@ -1,5 +1,7 @@
 package org.carrel.auth.pam;
 
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +35,7 @@ public final class PamCommand {
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
-                System.getProperty("java.class.path"),
+                ownCode().toString(),
                 PamMain.class.getName(),
                 Long.toString(timeout.toMillis()),
                 service.name()));
@@ -43,5 +45,11 @@ public final class PamCommand {
         builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
         builder.environment().put("LC_ALL", "C.UTF-8");
         return builder;
+    }
+
+    /// Returns Carrel's own jar or class directory. The helper needs no library.
+    private static Path ownCode() {
+        URL location = PamMain.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(location.toString()));
     }
 }

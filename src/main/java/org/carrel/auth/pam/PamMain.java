@@ -21,6 +21,9 @@ import java.util.concurrent.TimeUnit;
 
 /// The main class of the PAM helper process. It reads one request per line from standard input, and exits when the
 /// input ends or a module hangs. Responses go to file descriptor 3, because modules may print to standard output.
+///
+/// Keep this class's name, its arguments and its protocol. The shell of an older Carrel starts the helper at the first
+/// sign-in, which may come after an upgrade has replaced the jar.
 public final class PamMain {
     private static final Path RESPONSE_PATH = Path.of("/proc/self/fd/3");
     private static final int WORKER_COUNT = 4;

@@ -35,6 +35,8 @@ import org.carrel.launch.MemoryAccounting;
 import org.carrel.launch.MemoryControl;
 import org.carrel.launch.MemoryRules;
 import org.carrel.launch.PortRelay;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.UserHomes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

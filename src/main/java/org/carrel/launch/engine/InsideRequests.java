@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.carrel.base.Threads;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Launcher;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.inside.InsideFiles;
 import org.carrel.launch.inside.InsideFrame;
 import org.carrel.launch.inside.InsideFrame.Type;
@@ -37,13 +38,13 @@ final class InsideRequests {
         this.control = control;
     }
 
-    void signal(Launcher.Signal signal) throws IOException {
+    void signal(Signal signal) throws IOException {
         call(Type.SIGNAL, signal.name());
     }
 
-    Launcher.Usage usage() throws IOException {
+    Usage usage() throws IOException {
         InsideFrame reply = call(Type.USAGE);
-        return new Launcher.Usage(
+        return new Usage(
                 cpuNanos.accumulateAndGet(number(reply.field(0), MAX_CPU_NANOS), Math::max),
                 number(reply.field(1), MAX_MEMORY_BYTES),
                 (int) number(reply.field(2), MAX_PROCESSES),

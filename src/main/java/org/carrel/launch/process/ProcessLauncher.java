@@ -37,6 +37,8 @@ import org.carrel.launch.MemoryAccounting;
 import org.carrel.launch.MemoryControl;
 import org.carrel.launch.OsMonitor;
 import org.carrel.launch.PortRelay;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.inside.TerminalCommands;
 import org.carrel.launch.protocol.HomeRequest;
 import org.carrel.launch.protocol.ProcessControl;

@@ -25,6 +25,8 @@ import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.LocalProcesses;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.WorkloadLog;
 import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.protocol.ProcessControl;

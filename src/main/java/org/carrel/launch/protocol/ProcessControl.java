@@ -12,8 +12,8 @@ import org.carrel.launch.ContainerHost;
 import org.carrel.launch.ForkingServers;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.Launcher.Signal;
-import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.storage.FolderCheck;
 

@@ -3,8 +3,8 @@ package org.carrel.launch.protocol;
 import static org.carrel.domain.Require.require;
 
 import java.util.Optional;
-import org.carrel.launch.Launcher.Usage;
 import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.launch.Usage;
 
 /// Identifies an `rsession` process, which runs R for one account in the machine's RStudio Server. All fields must
 /// match before Carrel acts on the process, because a pid or a name alone is not unique.

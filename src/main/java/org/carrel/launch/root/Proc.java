@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.Usage;
 import org.carrel.launch.inside.TerminalCommands;
 import org.carrel.launch.protocol.SessionLeader;
 

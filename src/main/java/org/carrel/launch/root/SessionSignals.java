@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 import org.carrel.launch.protocol.SessionLeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

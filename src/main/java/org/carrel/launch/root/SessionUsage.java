@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.Usage;
 import org.carrel.launch.inside.TerminalCommands;
 import org.carrel.launch.protocol.SessionLeader;
 

@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.carrel.cluster.WrittenFiles;
-import org.carrel.launch.LocalLauncher;
+import org.carrel.launch.WorkingCopyRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +42,9 @@ record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gat
     /// the directory, when disk space is free again.
     void collectAndEmpty(SessionDirectory session, int uid, UserFileDeleter deleter) throws IOException {
         ByteArrayOutputStream names = new ByteArrayOutputStream();
-        if (Files.exists(session.directory().resolve(LocalLauncher.WORKING_COPY_SCRIPT))
-                && !Files.exists(session.written())) {
-            Content files = to -> run(command(session, WrittenFiles.MAX_FILES, WrittenFiles.MAX_BYTES), uid, to);
+        if (Files.exists(session.directory().resolve(WorkingCopyRules.SCRIPT)) && !Files.exists(session.written())) {
+            Content files =
+                    to -> run(command(session, WorkingCopyRules.MAX_FILES, WorkingCopyRules.MAX_BYTES), uid, to);
             if (!attempt(session, () -> save(session, files)))
                 attempt(session, () -> run(command(session, MAX_NAMES, NO_CONTENT), uid, names));
         }

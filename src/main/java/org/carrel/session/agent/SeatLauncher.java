@@ -7,6 +7,8 @@ import org.carrel.domain.session.Seats;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.WorkloadLog;
 
 /// A no-op launcher for seats, which ensures that operations on a seat's handle cannot affect the shared session. A

@@ -17,7 +17,7 @@ import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.user.UserId;
-import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.Usage;
 
 /// Holds one session's record and recent activity in memory. The session's lifecycle state is in `NodeState` instead.
 /// This class is thread-safe.

@@ -3,7 +3,7 @@ package org.carrel.session.agent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.Usage;
 
 /// Holds the recent CPU and memory samples of one session. This class is not thread-safe.
 final class UsageHistory {

@@ -20,6 +20,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.launch.LocalLauncher;
+import org.carrel.launch.WorkingCopyRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,7 +104,7 @@ final class WorkingCopyMonitor implements AlertSource, AutoCloseable {
 
     private boolean hasCopy(SessionId id) {
         return agentContext.launcherOf(id) instanceof LocalLauncher launcher
-                && launcher.hasFile(id, LocalLauncher.WORKING_COPY_SCRIPT);
+                && launcher.hasFile(id, WorkingCopyRules.SCRIPT);
     }
 
     private void check(AppId app, SessionRecord session) {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.carrel.api.WrittenFilesInfo;
-import org.carrel.cluster.WrittenFiles;
+import org.carrel.launch.WorkingCopyRules;
 
 /// Builds a ZIP archive of the files that a session wrote, from the output of the script `collect.pl`. The session
 /// controls the file names, so this class sanitizes them to make unpacking safe.
@@ -25,8 +25,8 @@ record WrittenFileArchive(List<WrittenFilesInfo.WrittenFile> listed, int count, 
         int count = from.readInt();
         List<WrittenFilesInfo.WrittenFile> files = new ArrayList<>();
         Set<String> names = new HashSet<>();
-        long bytesLeft = WrittenFiles.MAX_BYTES;
-        for (int number = 0; number < Math.min(count, WrittenFiles.MAX_FILES); number++) {
+        long bytesLeft = WorkingCopyRules.MAX_BYTES;
+        for (int number = 0; number < Math.min(count, WorkingCopyRules.MAX_FILES); number++) {
             // A listing without file contents includes only the first few names.
             if (from.available() == 0) break;
             String path = sanitizePath(new String(from.readNBytes(from.readUnsignedShort()), StandardCharsets.UTF_8));

@@ -21,7 +21,7 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.kind.ProxyRules.Host;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.machine.Endpoint;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 
 /// Runs JupyterLab, Notebook 7 or the classic notebook with the installed kernels.
 ///

@@ -22,7 +22,7 @@ import org.carrel.domain.session.SignOn;
 import org.carrel.domain.session.Workspace;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Launcher.EndpointType;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 
 /// Defines how apps of one kind are started, checked, proxied and stopped. Each kind has one implementation, which must
 /// pass the contract test `KindContract`.

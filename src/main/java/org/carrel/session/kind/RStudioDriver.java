@@ -28,7 +28,7 @@ import org.carrel.domain.session.Workspace;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.Launcher.EndpointType;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 import org.carrel.launch.WorkspaceScript;
 
 /// Runs the open-source RStudio Server in one of two modes:

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 
 /// Runs Rserve, an R process that forks a child for each connection. Rserve speaks the QAP protocol instead of HTTP. It
 /// listens only on a Unix socket, and clients reach it through a TCP front.

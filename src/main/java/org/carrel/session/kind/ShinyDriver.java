@@ -19,7 +19,7 @@ import org.carrel.domain.kind.ProxyRules.Host;
 import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 
 /// Runs an R Shiny app or an interactive R Markdown document. Each session has one R process, which listens on a Unix
 /// socket.

@@ -14,7 +14,7 @@ import org.carrel.domain.idle.SleepRules;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 
 /// Runs VS Code in the browser, with code-server.
 ///

@@ -16,8 +16,8 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.launch.Launcher.EndpointType;
-import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.PortRelay;
+import org.carrel.launch.Signal;
 
 /// Runs any command that serves HTTP. The command can contain these placeholders:
 ///

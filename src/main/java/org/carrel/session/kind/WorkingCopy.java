@@ -9,12 +9,12 @@ import java.util.Map;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.user.Owner;
-import org.carrel.launch.LocalLauncher;
+import org.carrel.launch.WorkingCopyRules;
 
 /// Starts a session in a private, writable copy of its app's directory (docs/adr/0062).
 public final class WorkingCopy {
     private static final Map<String, String> FILES =
-            BundledFiles.read("/session/kind/workingcopy/", List.of(LocalLauncher.WORKING_COPY_SCRIPT));
+            BundledFiles.read("/session/kind/workingcopy/", List.of(WorkingCopyRules.SCRIPT));
     /// The absolute path of Perl, because the app's own PATH may not include it.
     private static final String PERL = "/usr/bin/perl";
 
@@ -27,8 +27,8 @@ public final class WorkingCopy {
         // A fork parent gets no working copy, because forked sessions serve files from its directory and can outlive
         // it.
         if (plan.directory().isEmpty() || owner.is(Owner.Role.ITSELF) || !appliesTo(app, driver)) return plan;
-        List<String> argv = new ArrayList<>(
-                List.of(PERL, site.baseDirectory() + "/" + LocalLauncher.WORKING_COPY_SCRIPT, mode(app)));
+        List<String> argv =
+                new ArrayList<>(List.of(PERL, site.baseDirectory() + "/" + WorkingCopyRules.SCRIPT, mode(app)));
         argv.addAll(plan.argv());
         Map<String, String> files = new HashMap<>(plan.files());
         files.putAll(FILES);

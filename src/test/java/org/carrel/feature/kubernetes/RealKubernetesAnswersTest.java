@@ -22,9 +22,9 @@ import org.carrel.feature.kubernetes.client.ApiServer;
 import org.carrel.feature.kubernetes.client.ApiServers;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
 import org.carrel.launch.LaunchException;
-import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LauncherContract;
+import org.carrel.launch.Signal;
 import org.carrel.launch.engine.EngineLauncher;
 import org.carrel.launch.engine.EngineLauncherSettings;
 import org.carrel.launch.engine.EngineStore;
@@ -270,7 +270,7 @@ class RealKubernetesAnswersTest {
                     .doesNotContain(" 0A ");
 
             // `sleep` has no handler, so it would ignore the signal if it were the first process.
-            launcher.signal(handle, Launcher.Signal.TERM);
+            launcher.signal(handle, Signal.TERM);
             assertThat(sessions.awaitEnd(id)).isEqualTo(new WorkloadStatus.Exited(143));
             launcher.clean(id, handle);
             namespace.awaitGone(id);

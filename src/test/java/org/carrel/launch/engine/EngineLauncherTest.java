@@ -24,8 +24,9 @@ import org.carrel.domain.session.Termination;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.inside.FrameSocket;
 import org.carrel.launch.inside.InsideCredentials;
 import org.carrel.launch.inside.InsideFrame;
@@ -324,7 +325,7 @@ class EngineLauncherTest extends EngineLauncherFixture {
         var usage = BackgroundTask.start("usage", () -> launcher.usage(launcher.handleOf(id)));
         control.write(InsideFrame.of(
                 Type.REPLY, await(control, Type.USAGE).number(), List.of("-5", "" + Long.MAX_VALUE, "-1")));
-        assertThat(usage.result()).isEqualTo(new Launcher.Usage(0, InsideRequests.MAX_MEMORY_BYTES, 0));
+        assertThat(usage.result()).isEqualTo(new Usage(0, InsideRequests.MAX_MEMORY_BYTES, 0));
     }
 
     @Test

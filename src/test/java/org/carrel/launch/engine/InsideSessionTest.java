@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher;
-import org.carrel.launch.Launcher.Signal;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.Test;
 
@@ -101,7 +101,7 @@ class InsideSessionTest extends EngineLauncherFixture {
         assertThat(launcher.readStateFiles(id, "state/o*/*"))
                 .isEqualTo(Map.of("state/one/busy", "1\n", "state/one/empty", ""));
         assertThatThrownBy(() -> launcher.readStateFiles(id, "../token")).hasMessageContaining("invalid file name");
-        Launcher.Usage usage = launcher.usage(handle);
+        Usage usage = launcher.usage(handle);
         assertThat(usage.cpuNanos()).isPositive();
         assertThat(usage.pssBytes()).isBetween(50_000L, 20_000_000L);
         assertThat(usage.processes()).isBetween(2, 5);

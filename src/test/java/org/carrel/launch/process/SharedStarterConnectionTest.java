@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.carrel.domain.session.SessionId;
-import org.carrel.launch.Launcher.Usage;
+import org.carrel.launch.Usage;
 import org.carrel.launch.protocol.SessionLeader;
 import org.carrel.launch.protocol.StarterMessages.Request;
 import org.carrel.launch.protocol.StarterMessages.Response;

@@ -13,6 +13,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.LauncherContract;
+import org.carrel.launch.Signal;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
@@ -70,7 +71,7 @@ class SessionProcessesTest {
 
     @Test
     void the_job_is_killed_with_the_session_of_its_cgroup() throws Exception {
-        launcher.signal(live, Launcher.Signal.KILL);
+        launcher.signal(live, Signal.KILL);
         assertThat(isJobRunning()).isFalse();
     }
 

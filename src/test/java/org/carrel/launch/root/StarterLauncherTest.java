@@ -30,9 +30,9 @@ import org.carrel.launch.Cgroup;
 import org.carrel.launch.CgroupWriter;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
-import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.MemoryControlChecks;
+import org.carrel.launch.Signal;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterClient;
 import org.carrel.launch.process.StarterConnection;
@@ -192,7 +192,7 @@ class StarterLauncherTest extends ProcessContract {
                 awaitLog(
                         without,
                         "at home in " + launcher.directory(without.id()).resolve("tmp"));
-                launcher.signal(handle, Launcher.Signal.KILL);
+                launcher.signal(handle, Signal.KILL);
                 assertThat(awaitEnd(handle)).isInstanceOf(WorkloadStatus.Exited.class);
                 assertThat(homes).noneMatch(Future::isDone);
             }
@@ -272,7 +272,7 @@ class StarterLauncherTest extends ProcessContract {
             long start = Proc.stat(stranger.pid()).orElseThrow().start();
             for (int uid : List.of(0, 1000, Uids.FIRST)) {
                 SessionLeader identity = new SessionLeader(newId(), stranger.pid(), start, Proc.bootId(), uid);
-                send(StarterWire.encodeRequest(new StarterMessages.Request.SendSignal(Launcher.Signal.KILL, identity)));
+                send(StarterWire.encodeRequest(new StarterMessages.Request.SendSignal(Signal.KILL, identity)));
                 send(StarterWire.encodeRequest(new StarterMessages.Request.Clean(identity)));
             }
             assertThat(stranger.isAlive()).isTrue();

@@ -28,8 +28,8 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Termination;
 import org.carrel.domain.user.Owner.Role;
-import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.launch.Signal;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,7 +106,7 @@ class EngineSessionTest {
         SessionId id = queue("ada");
         agent.stop(id, new End.Stopped("ada"));
         assertThat(awaitEnd(id)).isEqualTo(new End.Stopped("ada"));
-        assertThat(engine.signals).containsExactly(Launcher.Signal.KILL);
+        assertThat(engine.signals).containsExactly(Signal.KILL);
     }
 
     @Test
@@ -195,7 +195,7 @@ class EngineSessionTest {
         awaitVerdict(id, IdleVerdict.Keep.class::isInstance);
         advance(Duration.ofMinutes(34));
         assertThat(awaitEnd(id).sentence()).contains("reached its time limit");
-        assertThat(engine.signals).containsExactly(Launcher.Signal.INT);
+        assertThat(engine.signals).containsExactly(Signal.INT);
     }
 
     @Test

@@ -16,6 +16,8 @@ import org.carrel.launch.EngineWorkloads;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.WorkloadLog;
 
 /// A launcher whose workloads wait until the test runs them on a [FakeMachine].

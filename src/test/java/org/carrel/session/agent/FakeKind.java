@@ -13,7 +13,7 @@ import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Launcher.EndpointType;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.StateFiles;
 

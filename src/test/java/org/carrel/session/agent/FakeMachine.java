@@ -36,6 +36,8 @@ import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.LocalProcesses;
 import org.carrel.launch.MemoryAccounting;
 import org.carrel.launch.MemoryControl;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 
 /// A fake launcher whose simulated programs survive agent restarts and listen on real sockets. The first argument of
 /// the command selects the behavior:

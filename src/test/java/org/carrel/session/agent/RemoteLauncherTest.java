@@ -15,6 +15,8 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
+import org.carrel.launch.Signal;
+import org.carrel.launch.Usage;
 import org.carrel.launch.WorkloadLog;
 import org.carrel.session.SessionExtras;
 import org.junit.jupiter.api.Test;

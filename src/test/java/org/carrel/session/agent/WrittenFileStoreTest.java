@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.carrel.api.WrittenFilesInfo;
-import org.carrel.cluster.WrittenFiles;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
@@ -26,6 +25,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
+import org.carrel.launch.WorkingCopyRules;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +41,8 @@ class WrittenFileStoreTest {
 
     private Path app;
     private WrittenFileStore store;
-    private int maxFiles = WrittenFiles.MAX_FILES;
-    private int maxBytes = WrittenFiles.MAX_BYTES;
+    private int maxFiles = WorkingCopyRules.MAX_FILES;
+    private int maxBytes = WorkingCopyRules.MAX_BYTES;
 
     @BeforeEach
     void createApp() throws IOException {

@@ -19,7 +19,7 @@ import org.carrel.domain.session.SignOn;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher.EndpointType;
-import org.carrel.launch.Launcher.Signal;
+import org.carrel.launch.Signal;
 import org.carrel.session.kind.KindDriver.RunningSession;
 import org.carrel.session.kind.KindDriver.Secret;
 import org.carrel.session.kind.KindDriver.SessionCredential;
