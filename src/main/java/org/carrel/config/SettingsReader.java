@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.Quantities;
@@ -202,15 +203,9 @@ public final class SettingsReader {
     /// kernel. Carrel could then not drop root privileges, which all threads must do together (nptl(7)).
     private static boolean isMissing(Path directory) {
         try {
-            Process process =
-                    new ProcessBuilder("/bin/sh", "-c", "[ -e \"$1\" ]", "carrel-look", directory.toString()).start();
-            if (process.waitFor(Duration.ofSeconds(2))) return process.exitValue() == 1;
-            process.destroyForcibly();
-            return false;
-        } catch (IOException noShell) {
-            return false;
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            List<String> test = List.of("/bin/sh", "-c", "[ -e \"$1\" ]", "carrel-look", directory.toString());
+            return ChildProgram.of(test).runAsIo(Duration.ofSeconds(2)).status() == 1;
+        } catch (IOException unknown) {
             return false;
         }
     }

@@ -2,8 +2,6 @@ package org.carrel.base.file;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -11,8 +9,11 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.carrel.base.BulkInputStream;
+import org.carrel.base.child.ChildProgram;
+import org.carrel.base.child.ChildTimeoutException;
 
 /// Flushes files to disk before Carrel reports them as written, or gives up another copy. Without a flush, a power cut
 /// within half a minute leaves files that have the right names and no content. `AtomicFile` covers small files.
@@ -62,20 +63,15 @@ public final class Durable {
     }
 
     private static void flushFileSystem(Path path) throws IOException {
-        Process sync = new ProcessBuilder(
-                        "/bin/sync", "-f", path.toAbsolutePath().toString())
-                .redirectErrorStream(true)
-                .start();
         String failure = "could not flush " + path + " to disk: ";
-        try (InputStream output = sync.getInputStream()) {
-            if (!sync.waitFor(FLUSH_TIMEOUT)) throw new IOException(failure + "the disk is not responding");
-            if (sync.exitValue() != 0)
-                throw new IOException(failure + new String(output.readAllBytes(), StandardCharsets.UTF_8).strip());
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException(failure + "interrupted");
-        } finally {
-            sync.destroyForcibly();
+        try {
+            ChildProgram.Result sync = ChildProgram.of(
+                            List.of("/bin/sync", "-f", path.toAbsolutePath().toString()))
+                    .runAsIo(FLUSH_TIMEOUT);
+            if (sync.status() != 0)
+                throw new IOException(failure + sync.errors().strip());
+        } catch (ChildTimeoutException late) {
+            throw new IOException(failure + "the disk is not responding", late);
         }
     }
 }

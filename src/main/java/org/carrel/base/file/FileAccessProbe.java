@@ -1,22 +1,22 @@
 package org.carrel.base.file;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import org.carrel.base.child.ChildProgram;
 
 /// Checks whether a system user can read a file, and if not, finds the cause. The check runs as that user, so
 /// permissions, ACLs and mount options all apply. The user's supplementary groups are ignored, because Carrel runs
 /// without them after it drops root privileges.
 public record FileAccessProbe(int uid, int gid) {
     private static final Path PROC_SELF = Path.of("/proc/self");
-    private static final int TIMEOUT_SECONDS = 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /// The kernel's limit on symbolic links in a path. See path_resolution(7).
     private static final int MAX_LINKS = 40;
 
@@ -122,20 +122,9 @@ public record FileAccessProbe(int uid, int gid) {
                 "sh"));
         for (Step step : steps) command.addAll(List.of(step.test(), step.path().toString()));
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            process.getOutputStream().close();
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                return Optional.empty();
-            }
-            String output = new String(process.getInputStream().readNBytes(16), StandardCharsets.US_ASCII).strip();
+            String output = ChildProgram.of(command).runAsIo(TIMEOUT).output().strip();
             return output.isEmpty() ? Optional.empty() : Optional.of(steps.get(Integer.parseInt(output)));
         } catch (IOException without) {
-            return Optional.empty();
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
             return Optional.empty();
         }
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.carrel.launch.ContainerHost;
 /// A minimal client for the Docker Engine API. Each request uses a new connection, because local connections are cheap.
 /// Paths have no version prefix, so the engine uses its latest API version. The fields that Carrel reads have not
 /// changed since v1.41 (2020). Source: https://docs.docker.com/reference/api/engine/
-record DockerApi(DockerApi.Connector connector) {
+record DockerApi(DockerApi.Connector connector, Duration timeout) {
     /// Opens connections to the container engine.
     @FunctionalInterface
     interface Connector {
@@ -28,6 +29,10 @@ record DockerApi(DockerApi.Connector connector) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
+
+    DockerApi(Connector connector) {
+        this(connector, TIMEOUT);
+    }
 
     /// An error response from the engine.
     static final class Refused extends IOException {
@@ -44,7 +49,7 @@ record DockerApi(DockerApi.Connector connector) {
     /// @throws Refused if the status is 400 or higher. The exception contains the engine's message
     JsonNode request(String method, String target, Optional<JsonNode> content) throws IOException {
         byte[] body = content.isPresent() ? JSON.writeValueAsBytes(content.get()) : new byte[0];
-        try (HttpExchange exchange = send(method, target, List.of(), body, TIMEOUT)) {
+        try (HttpExchange exchange = send(method, target, List.of(), body, timeout)) {
             byte[] response = exchange.body().readNBytes(MAX_RESPONSE_BYTES);
             return response.length == 0 ? MissingNode.getInstance() : JSON.readTree(response);
         }
@@ -79,14 +84,22 @@ record DockerApi(DockerApi.Connector connector) {
     }
 
     void read(String target, BodyReader reader) throws IOException {
-        try (HttpExchange exchange = send("GET", target, List.of(), new byte[0], TIMEOUT)) {
+        try (HttpExchange exchange = send("GET", target, List.of(), new byte[0], timeout)) {
             reader.read(exchange.body());
         }
     }
 
     private HttpExchange send(String method, String target, List<String> headers, byte[] body, Duration readTimeout)
             throws IOException {
-        HttpExchange exchange = HttpExchange.send(open(), method, target, headers, body, readTimeout);
+        HttpExchange exchange;
+        try {
+            exchange = HttpExchange.send(open(), method, target, headers, body, readTimeout);
+        } catch (SocketTimeoutException late) {
+            throw new IOException(
+                    "the container engine did not respond within " + readTimeout.toSeconds()
+                            + " s; check it with `docker info`",
+                    late);
+        }
         if (exchange.status() < 400) return exchange;
         try (exchange) {
             String text = new String(exchange.body().readNBytes(16 * 1024), java.nio.charset.StandardCharsets.UTF_8);

@@ -1,7 +1,6 @@
 package org.carrel.launch.docker;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.ContainerSpec.Mount;
 
 /// Makes the host's Perl available in containers, whose images may not include Perl. The executable, the dynamic
@@ -65,20 +65,11 @@ record HostPerl(List<Mount> mounts, List<String> command) {
     private static List<String> listDependencies(Path perl) throws IOException {
         if (!Files.isExecutable(perl))
             throw new IOException("Carrel needs Perl to start containers; run: apt-get install perl-base");
-        ProcessBuilder builder =
-                new ProcessBuilder(perl.toString(), "-e", LIST_DEPENDENCIES_SCRIPT).redirectErrorStream(true);
-        builder.environment().clear();
-        Process process = builder.start();
-        try (var output = process.getInputStream()) {
-            String text = new String(output.readNBytes(64 * 1024), StandardCharsets.UTF_8);
-            if (!process.waitFor(TIMEOUT) || process.exitValue() != 0)
-                throw new IOException("could not list the modules and libraries that Perl needs: " + text.strip());
-            return text.lines().filter(line -> line.matches("[pml] /.+")).toList();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for Perl", e);
-        } finally {
-            process.destroyForcibly();
-        }
+        ChildProgram.Result result = ChildProgram.isolated(List.of(perl.toString(), "-e", LIST_DEPENDENCIES_SCRIPT))
+                .runAsIo(TIMEOUT);
+        if (result.status() != 0)
+            throw new IOException("could not list the modules and libraries that Perl needs: "
+                    + result.errors().strip());
+        return result.output().lines().filter(line -> line.matches("[pml] /.+")).toList();
     }
 }

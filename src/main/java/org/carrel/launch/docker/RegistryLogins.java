@@ -6,26 +6,25 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.child.ChildProgram;
 
 /// Reads container registry credentials from a file in the format that `docker login` writes. An entry has a user name
 /// and password, a token, or the name of a credential helper. Sources: docker login(1), "auths" and "Credential
 /// helpers"; Engine API v1.41, "Authentication".
 /// @param file the credentials file, which is read on every lookup
 /// @param searchPath the colon-separated directories in which to search for credential helpers
-record RegistryLogins(Path file, String searchPath) {
+record RegistryLogins(Path file, String searchPath, Duration helperTimeout) {
     private static final String HUB = "https://index.docker.io/v1/";
     private static final Set<String> NAMES_OF_HUB = Set.of("", "docker.io", "index.docker.io");
     private static final Pattern HELPER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,60}");
@@ -33,10 +32,9 @@ record RegistryLogins(Path file, String searchPath) {
     private static final String TOKEN = "<token>";
 
     private static final Duration HELPER_TIMEOUT = Duration.ofSeconds(20);
-    private static final int MAX_OUTPUT_BYTES = 64 * 1024;
 
     RegistryLogins(Path file) {
-        this(file, Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin"));
+        this(file, Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin"), HELPER_TIMEOUT);
     }
 
     /// @param token the encoded credentials for the engine, or empty for anonymous access
@@ -121,14 +119,6 @@ record RegistryLogins(Path file, String searchPath) {
         return Base64.getUrlEncoder().encodeToString(DockerApi.JSON.writeValueAsBytes(token));
     }
 
-    private static void sendRegistry(Process process, String registry) {
-        try (OutputStream stdin = process.getOutputStream()) {
-            stdin.write(registry.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException exited) {
-            // The helper has already exited, and its output gives the reason.
-        }
-    }
-
     /// Runs `docker-credential-NAME get` with the registry on its standard input.
     private JsonNode runHelper(String helper, String registry) throws IOException {
         if (!HELPER.matcher(helper).matches()) throw new IOException("the name of the credential helper is invalid");
@@ -139,20 +129,13 @@ record RegistryLogins(Path file, String searchPath) {
                 .findFirst()
                 .orElseThrow(() ->
                         new IOException(name + " (the registry credential helper) is not installed on this node"));
-        Process process = new ProcessBuilder(program.toString(), "get")
-                .redirectError(ProcessBuilder.Redirect.DISCARD) // Helpers report errors on standard output.
-                .start();
-        try (InputStream stdout = process.getInputStream()) {
-            process.onExit()
-                    .orTimeout(HELPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionally(late -> {
-                        process.destroyForcibly(); // Killing the process also unblocks the read.
-                        return process;
-                    });
-            sendRegistry(process, registry);
-            String output = new String(stdout.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8).strip();
-            if (!process.waitFor(HELPER_TIMEOUT)) throw new IOException(name + " timed out");
-            if (process.exitValue() != 0) throw new IOException(name + " failed: " + output);
+        ChildProgram.Result result = ChildProgram.of(List.of(program.toString(), "get"))
+                .input(registry)
+                .runAsIo(helperTimeout);
+        String output = result.output().strip();
+        // Helpers report errors on standard output.
+        if (result.status() != 0) throw new IOException(name + " failed: " + output);
+        try {
             JsonNode response = DockerApi.JSON.readTree(output);
             String secret = response.path("Secret").asText();
             boolean isToken = response.path("Username").asText().equals(TOKEN);
@@ -163,11 +146,6 @@ record RegistryLogins(Path file, String searchPath) {
         } catch (JsonProcessingException invalid) {
             // The cause is dropped, because its message may contain the secret.
             throw new IOException(name + " returned no valid credentials");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for " + name, e);
-        } finally {
-            process.destroyForcibly();
         }
     }
 }

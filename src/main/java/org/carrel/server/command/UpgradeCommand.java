@@ -1,7 +1,6 @@
 package org.carrel.server.command;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.carrel.base.ProgramVersion;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.config.Configuration;
 import org.carrel.config.Configuration.Loaded;
 import org.carrel.config.DefaultPaths;
@@ -143,11 +143,10 @@ public final class UpgradeCommand implements Callable<Integer> {
         command.addAll(CarrelInstallation.command());
         command.addAll(running.words());
         command.add("--take-over");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(new File(running.directory()))
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true);
-        SuccessorEnvironment.apply(builder.environment(), running.environment(), running.version());
-        return builder.start();
+        return ChildProgram.of(command)
+                .directory(Path.of(running.directory()))
+                .environment(all -> SuccessorEnvironment.apply(all, running.environment(), running.version()))
+                .mergeErrors()
+                .start();
     }
 }

@@ -1,8 +1,6 @@
 package org.carrel.server.host;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +10,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
+import org.carrel.base.child.ChildProgram;
+import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.config.DefaultPaths;
 
 /// Installs Debian packages with apt-get, for the demo and for `carrel setup`.
@@ -66,7 +68,7 @@ public record SystemPackages(Tools tools, Consumer<String> output) {
 
     private record ThisMachine(Consumer<String> output) implements Tools {
         private static final int LAST_LINES = 5;
-        private static final long PROGRESS_INTERVAL_SECONDS = 10;
+        private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
         @Override
         public boolean isRoot() {
@@ -100,41 +102,34 @@ public record SystemPackages(Tools tools, Consumer<String> output) {
         @Override
         public int run(List<String> command, Duration timeout, Consumer<List<String>> lines)
                 throws IOException, InterruptedException {
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectInput(
-                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
-            builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
-            Process process = builder.start();
             Deque<String> last = new ArrayDeque<>();
-            Thread reader = Thread.ofVirtual().start(() -> read(process, last));
-            long seconds = 0;
-            try {
-                while (!process.waitFor(PROGRESS_INTERVAL_SECONDS, TimeUnit.SECONDS)) {
-                    seconds += PROGRESS_INTERVAL_SECONDS;
-                    output.accept(command.getFirst() + " … " + seconds + " s");
-                    if (seconds >= timeout.toSeconds()) return 124;
-                }
-                reader.join(Duration.ofSeconds(5));
-                synchronized (last) {
-                    if (process.exitValue() != 0) lines.accept(List.copyOf(last));
-                }
-                return process.exitValue();
-            } finally {
-                process.destroy();
+            try (Loop _ = showProgress(command.getFirst())) {
+                int status = ChildProgram.of(command)
+                        .variable("DEBIAN_FRONTEND", "noninteractive")
+                        .mergeErrors()
+                        .streamLines(timeout, line -> {
+                            last.addLast(line);
+                            if (last.size() > LAST_LINES) last.removeFirst();
+                        })
+                        .status();
+                if (status != 0) lines.accept(List.copyOf(last));
+                return status;
+            } catch (ChildTimeoutException late) {
+                last.addLast(String.valueOf(late.getMessage()));
+                lines.accept(List.copyOf(last));
+                return 124;
             }
         }
 
-        private static void read(Process process, Deque<String> last) {
-            try (BufferedReader in = process.inputReader(StandardCharsets.UTF_8)) {
-                for (String line = in.readLine(); line != null; line = in.readLine())
-                    synchronized (last) {
-                        last.addLast(line);
-                        if (last.size() > LAST_LINES) last.removeFirst();
-                    }
-            } catch (IOException ended) {
-                // The process has exited, and its exit status reports any failure.
-            }
+        private Loop showProgress(String program) {
+            long start = System.nanoTime();
+            Trigger pause = Trigger.pause(PROGRESS_INTERVAL);
+            return Loop.of("install-progress", PROGRESS_INTERVAL, () -> {
+                        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+                        output.accept(program + " … " + seconds + " s");
+                        return pause;
+                    })
+                    .startAfter(pause);
         }
     }
 }

@@ -1,8 +1,6 @@
 package org.carrel.server.host;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +10,9 @@ import java.util.stream.Stream;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.NodeInfo;
+import org.carrel.base.child.ChildProgram;
+import org.carrel.base.child.ChildProgram.Result;
+import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.base.http.client.ServerAddress;
 
 /// Controls a systemd unit or an init script, by default Carrel's. Sessions keep running when Carrel's service stops.
@@ -133,34 +134,26 @@ public final class SystemService {
         return name.equals(CARREL) ? "tail /var/log/carrel.log" : command("status");
     }
 
-    private record Result(int status, String output) {}
-
     private void require(String action) throws IOException, InterruptedException {
         Result result = run(action);
         if (result.status() != 0)
             throw new IOException("`" + command(action) + "` failed with status " + result.status() + " ("
-                    + result.output() + "); to find the cause, run: " + logCommand());
+                    + result.output().strip() + "); to find the cause, run: " + logCommand());
     }
 
     private Result run(String action) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(
-                        isSystemd
-                                ? List.of(program.toString(), action, name + ".service")
-                                : List.of(program.toString(), action))
-                .directory(new File("/"))
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true);
-        // The service must start as it does at boot, without the administrator's variables.
-        builder.environment().clear();
-        builder.environment().put("PATH", PATH);
-        Process process = builder.start();
+        List<String> command = isSystemd
+                ? List.of(program.toString(), action, name + ".service")
+                : List.of(program.toString(), action);
         try {
-            if (!process.waitFor(TIMEOUT))
-                throw new IOException("`" + command(action) + "` timed out; to find the cause, run: " + logCommand());
-            byte[] output = process.getInputStream().readNBytes(MAX_OUTPUT_BYTES);
-            return new Result(process.exitValue(), new String(output, StandardCharsets.UTF_8).strip());
-        } finally {
-            process.destroy();
+            // The service must start as it does at boot, without the administrator's variables.
+            return ChildProgram.isolated(command)
+                    .variable("PATH", PATH)
+                    .mergeErrors()
+                    .maxOutputBytes(MAX_OUTPUT_BYTES)
+                    .run(TIMEOUT);
+        } catch (ChildTimeoutException late) {
+            throw new IOException("`" + command(action) + "` timed out; to find the cause, run: " + logCommand(), late);
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.carrel.session.agent;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,9 +11,10 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.carrel.base.Digests;
 import org.carrel.base.Threads;
+import org.carrel.base.child.ChildProgram;
+import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class ServiceInstallation {
     private static final Logger log = LoggerFactory.getLogger(ServiceInstallation.class);
     static final Duration TIMEOUT = Duration.ofHours(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     static final int MAX_LINES = 2_000;
     private static final int MAX_LINE_LENGTH = 2_000;
     private static final long MAX_FILE_BYTES = 1L << 20;
@@ -39,10 +40,9 @@ final class ServiceInstallation {
     private final Deque<String> lines = new ArrayDeque<>();
     private final Thread thread;
     private long droppedLines;
+    private long outputBytes;
     private volatile boolean finished;
     private volatile Optional<String> failure = Optional.empty();
-    private volatile Optional<Process> process = Optional.empty();
-    private volatile boolean stopped;
 
     private ServiceInstallation(App app, List<String> command, Path directory, Path output) {
         this.app = app.id();
@@ -92,31 +92,28 @@ final class ServiceInstallation {
 
     /// Kills the command and all of its descendant processes.
     void stop() {
-        stopped = true;
-        process.ifPresent(ServiceInstallation::kill);
+        thread.interrupt();
+        // Carrel may exit next, so the thread must have time to kill the command.
+        Threads.join(thread, STOP_TIMEOUT);
     }
 
     private void run() {
         try {
             Files.createDirectories(output.getParent());
-            ProcessBuilder builder =
-                    new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
-            // LC_ALL is meant only for Carrel itself. The command uses the inherited LANG, or the same default as
-            // sessions.
-            builder.environment().remove("LC_ALL");
-            builder.environment().putIfAbsent("LANG", "C.UTF-8");
-            Process started = builder.start();
-            process = Optional.of(started);
-            if (stopped) kill(started);
-            started.getOutputStream().close();
-            Thread deadline = Thread.ofVirtual().start(Threads.untilInterrupted(() -> killAfterTimeout(started)));
-            try (BufferedReader reader = started.inputReader(StandardCharsets.UTF_8);
-                    OutputStream logFile = Files.newOutputStream(output)) {
-                captureOutput(reader, logFile);
+            ChildProgram program = ChildProgram.of(command)
+                    .named("the install command")
+                    .directory(directory)
+                    // LC_ALL is meant only for Carrel itself. LANG has the same default as in sessions.
+                    .environment(all -> all.remove("LC_ALL"))
+                    .environment(all -> all.putIfAbsent("LANG", "C.UTF-8"))
+                    .mergeErrors();
+            try (OutputStream logFile = Files.newOutputStream(output)) {
+                int status = program.streamLines(TIMEOUT, line -> capture(line, logFile))
+                        .status();
+                if (status != 0) failure = Optional.of("the install command exited with status " + status + lastLine());
             }
-            int status = started.waitFor();
-            deadline.interrupt();
-            if (status != 0) failure = Optional.of("the install command exited with status " + status + lastLine());
+        } catch (ChildTimeoutException late) {
+            failure = Optional.of(late.getMessage() + lastLine());
         } catch (IOException broken) {
             failure = Optional.of("could not run the install command: " + broken.getMessage());
         } catch (InterruptedException stop) {
@@ -132,19 +129,12 @@ final class ServiceInstallation {
         }
     }
 
-    private void killAfterTimeout(Process started) throws InterruptedException {
-        if (!started.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) kill(started);
-    }
-
-    private void captureOutput(BufferedReader reader, OutputStream logFile) throws IOException {
-        long left = MAX_FILE_BYTES;
-        for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-            String shown = Excerpts.of(line, MAX_LINE_LENGTH);
-            byte[] bytes = (shown + "\n").getBytes(StandardCharsets.UTF_8);
-            if (bytes.length <= left) logFile.write(bytes);
-            left -= bytes.length;
-            add(shown);
-        }
+    private void capture(String line, OutputStream logFile) throws IOException {
+        String shown = Excerpts.of(line, MAX_LINE_LENGTH);
+        byte[] bytes = (shown + "\n").getBytes(StandardCharsets.UTF_8);
+        outputBytes += bytes.length;
+        if (outputBytes <= MAX_FILE_BYTES) logFile.write(bytes);
+        add(shown);
     }
 
     private synchronized void add(String line) {
@@ -156,10 +146,5 @@ final class ServiceInstallation {
 
     private synchronized String lastLine() {
         return lines.isEmpty() ? "" : ": " + lines.getLast();
-    }
-
-    private static void kill(Process started) {
-        started.descendants().forEach(ProcessHandle::destroyForcibly);
-        started.destroyForcibly();
     }
 }

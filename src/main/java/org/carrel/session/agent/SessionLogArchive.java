@@ -1,7 +1,7 @@
 package org.carrel.session.agent;
 
 import java.io.IOException;
-import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +17,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Threads;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.cluster.view.SessionChanges;
 import org.carrel.cluster.view.View;
@@ -129,22 +130,13 @@ public final class SessionLogArchive implements AutoCloseable {
 
     private void forward(Session session, List<String> last) throws IOException, InterruptedException {
         String from = "session=" + session.id() + " app=" + session.app() + " owner=" + session.owner() + " ";
-        Process shipper = new ProcessBuilder(options.forwardCommand())
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        // Without a deadline, a command that does not read its input would block this thread forever.
-        Thread deadline = Thread.ofVirtual().start(Threads.untilInterrupted(() -> killAfterTimeout(shipper)));
-        try (OutputStream to = shipper.getOutputStream()) {
-            for (String line : last) to.write((from + line + "\n").getBytes(StandardCharsets.UTF_8));
-        }
-        int status = shipper.waitFor();
-        deadline.interrupt();
+        int status = ChildProgram.of(options.forwardCommand())
+                .input(last.stream().map(line -> from + line + "\n").collect(Collectors.joining()))
+                .mergeErrors()
+                .output(Redirect.DISCARD)
+                .run(FORWARD_TIMEOUT)
+                .status();
         if (status != 0) throw new IOException(options.forwardCommand().getFirst() + " exited with status " + status);
-    }
-
-    private static void killAfterTimeout(Process shipper) throws InterruptedException {
-        if (!shipper.waitFor(FORWARD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) shipper.destroyForcibly();
     }
 
     private void sweepPeriodically() throws InterruptedException {

@@ -1,20 +1,25 @@
 package org.carrel.session.kind;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.child.ChildProgram;
+import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.base.file.FileStamps;
+import org.carrel.domain.Excerpts;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the programs and R packages that app kinds need on this machine.
@@ -24,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class InstalledPrograms {
     private static final Duration NEGATIVE_CACHE_TTL = Duration.ofSeconds(30);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int MAX_MESSAGE_LENGTH = 8192;
     /// The `PATH` of sessions.
     private static final List<String> DEFAULT_DIRECTORIES =
             List.of("/usr/local/bin", "/usr/bin", "/bin", "/usr/local/sbin", "/usr/sbin", "/sbin");
@@ -60,22 +66,28 @@ final class InstalledPrograms {
 
     private final List<String> directories;
     private final List<String> ownDirectories;
-    private @Nullable Packages packages;
+    private final Duration timeout;
+    /// Lets only one R run at a time, and guards the changes to the cache.
+    private final ReentrantLock queryLock = new ReentrantLock();
+
+    private volatile @Nullable Packages packages;
     private final LongSupplier nanoTime;
     private long checkedAt;
     private FileStamps queryStamps = FileStamps.of(List.of(), 0);
 
     InstalledPrograms(List<String> directories) {
-        this(directories, System::nanoTime);
+        this(directories, System::nanoTime, TIMEOUT);
     }
 
-    InstalledPrograms(List<String> directories, LongSupplier nanoTime) {
-        this(directories, List.of(), nanoTime);
+    InstalledPrograms(List<String> directories, LongSupplier nanoTime, Duration timeout) {
+        this(directories, List.of(), nanoTime, timeout);
     }
 
-    private InstalledPrograms(List<String> directories, List<String> ownDirectories, LongSupplier nanoTime) {
+    private InstalledPrograms(
+            List<String> directories, List<String> ownDirectories, LongSupplier nanoTime, Duration timeout) {
         this.ownDirectories = ownDirectories;
         this.nanoTime = nanoTime;
+        this.timeout = timeout;
         this.directories = List.copyOf(directories);
     }
 
@@ -87,7 +99,7 @@ final class InstalledPrograms {
     static InstalledPrograms withOwnPath(String path) {
         List<String> own =
                 Stream.of(path.split(":", -1)).filter(it -> it.startsWith("/")).toList();
-        return new InstalledPrograms(DEFAULT_DIRECTORIES, own, System::nanoTime);
+        return new InstalledPrograms(DEFAULT_DIRECTORIES, own, System::nanoTime, TIMEOUT);
     }
 
     /// Returns whether a session can run the program by its name.
@@ -112,21 +124,19 @@ final class InstalledPrograms {
         if (!has("R"))
             return Optional.of("R is not installed; run apt-get install r-base-core"
                     + " r-cran-shiny, or install your system's R packages");
-        return packages(NEEDS_SHINY).library().isPresent()
-                ? Optional.empty()
-                : Optional.of("the R package shiny is not installed; run apt-get install"
-                        + " r-cran-shiny, or install.packages(\"shiny\") in R ("
-                        + packages(NEEDS_SHINY).message() + ")");
+        return problem(
+                NEEDS_SHINY,
+                "the R package shiny is not installed; run apt-get install"
+                        + " r-cran-shiny, or install.packages(\"shiny\") in R");
     }
 
     /// Returns the reason why R Markdown documents cannot run on this machine and how to fix it, or empty if they
     /// can run. Check `shinyProblem` first.
     Optional<String> markdownProblem() {
-        return packages(NEEDS_MARKDOWN).markdown().isPresent()
-                ? Optional.empty()
-                : Optional.of("this document needs the R package rmarkdown, which is not installed; run"
-                        + " apt-get install r-cran-rmarkdown, or install.packages(\"rmarkdown\") in R ("
-                        + packages(NEEDS_MARKDOWN).message() + ")");
+        return problem(
+                NEEDS_MARKDOWN,
+                "this document needs the R package rmarkdown, which is not installed; run"
+                        + " apt-get install r-cran-rmarkdown, or install.packages(\"rmarkdown\") in R");
     }
 
     /// Returns the reason why Rserve cannot run on this machine and how to fix it, or empty if it can run.
@@ -134,11 +144,16 @@ final class InstalledPrograms {
         if (!has("R"))
             return Optional.of("R is not installed; run apt-get install r-base-core"
                     + " r-cran-rserve, or install your system's R packages");
-        return rserve().isPresent()
-                ? Optional.empty()
-                : Optional.of("the R package Rserve is not installed; run apt-get install"
-                        + " r-cran-rserve, or install.packages(\"Rserve\") in R ("
-                        + packages(NEEDS_RSERVE).message() + ")");
+        return problem(
+                NEEDS_RSERVE,
+                "the R package Rserve is not installed; run apt-get install"
+                        + " r-cran-rserve, or install.packages(\"Rserve\") in R");
+    }
+
+    private Optional<String> problem(Predicate<Packages> hasRequired, String advice) {
+        Packages found = packages(hasRequired);
+        if (hasRequired.test(found)) return Optional.empty();
+        return Optional.of(found.hasResponded() ? advice + " (" + found.message() + ")" : found.message());
     }
 
     /// Returns the path of the Rserve executable, which must be started with `R CMD`.
@@ -156,7 +171,24 @@ final class InstalledPrograms {
     /// Returns the installed R packages, from the cache if possible.
     /// @param hasRequired tests whether the cached result contains the package that the caller needs. If it does,
     ///     the result is used regardless of its age
-    private synchronized Packages packages(Predicate<Packages> hasRequired) {
+    private Packages packages(Predicate<Packages> hasRequired) {
+        Packages known = packages;
+        if (known != null && hasRequired.test(known)) return known;
+        try {
+            // The holder of the lock also looks at R's libraries, which can be on a file server that hangs.
+            if (!queryLock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) return timedOut();
+            try {
+                return refresh(hasRequired);
+            } finally {
+                queryLock.unlock();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return unanswered("interrupted while waiting for R");
+        }
+    }
+
+    private Packages refresh(Predicate<Packages> hasRequired) throws InterruptedException {
         Packages known = packages;
         boolean fresh = nanoTime.getAsLong() - checkedAt < NEGATIVE_CACHE_TTL.toNanos();
         if (known != null && (hasRequired.test(known) || fresh)) return known;
@@ -174,27 +206,30 @@ final class InstalledPrograms {
         return now;
     }
 
-    private Packages queryR() {
+    private Packages queryR() throws InterruptedException {
         String path = find("R").map(Path::toString).orElse("R");
         try {
-            Process process = new ProcessBuilder(path, "--no-echo", "--no-save", "-e", QUERY)
-                    .redirectErrorStream(true)
-                    .redirectInput(new java.io.File("/dev/null"))
-                    .start();
-            try (var output = process.getInputStream()) {
-                String message = new String(output.readNBytes(8192), StandardCharsets.UTF_8).strip();
-                if (!process.waitFor(TIMEOUT)) {
-                    process.destroyForcibly();
-                    return Packages.none("R did not respond within " + TIMEOUT.toSeconds() + " s");
-                }
-                return process.exitValue() == 0 ? Packages.of(message) : Packages.none(message);
-            }
+            ChildProgram.Result result = ChildProgram.of(List.of(path, "--no-echo", "--no-save", "-e", QUERY))
+                    .mergeErrors()
+                    .run(timeout);
+            String message = result.output().strip();
+            return result.status() == 0 ? Packages.of(message) : Packages.none(message);
+        } catch (ChildTimeoutException _) {
+            return timedOut();
         } catch (IOException e) {
-            return Packages.none("could not run R: " + e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Packages.none("interrupted while waiting for R");
+            return unanswered("could not run R: " + e.getMessage());
         }
+    }
+
+    private Packages timedOut() {
+        return unanswered("R did not respond within " + timeout.toSeconds()
+                + " s; check R's startup files, such as .Rprofile, and the disks of its libraries");
+    }
+
+    /// Keeps the packages that R has found earlier, so that a query for one app cannot break the others.
+    private Packages unanswered(String message) {
+        Packages known = Objects.requireNonNullElse(packages, Packages.none(""));
+        return new Packages(known.library(), known.rserve(), known.markdown(), message, List.of(), false);
     }
 
     /// @param library the library that contains shiny
@@ -207,7 +242,8 @@ final class InstalledPrograms {
             Optional<String> rserve,
             Optional<String> markdown,
             String message,
-            List<Path> inputs) {
+            List<Path> inputs,
+            boolean hasResponded) {
         /// @param answer R's output, which ends with `[<shiny library>|<Rserve executable>|<rmarkdown
         ///     directory>]`; each part may be empty
         static Packages of(String answer) {
@@ -218,7 +254,8 @@ final class InstalledPrograms {
                     path(matcher.group(2)),
                     path(matcher.group(3)),
                     "R did not find the package",
-                    inputsOf(answer));
+                    inputsOf(answer),
+                    true);
         }
 
         private static List<Path> inputsOf(String answer) {
@@ -239,8 +276,9 @@ final class InstalledPrograms {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    message.isEmpty() ? "R did not find the package" : message,
-                    List.of());
+                    message.isEmpty() ? "R did not find the package" : Excerpts.of(message, MAX_MESSAGE_LENGTH),
+                    List.of(),
+                    true);
         }
 
         private static Optional<String> path(String text) {

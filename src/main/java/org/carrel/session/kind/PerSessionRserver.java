@@ -1,8 +1,7 @@
 package org.carrel.session.kind;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.domain.app.App;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SessionKey;
@@ -40,7 +40,7 @@ final class PerSessionRserver {
     private static final String EXITS_FILE = "exits";
     private static final String ACCOUNT_FILE = "account";
     private static final Pattern ACCOUNT = Pattern.compile("\\P{Cntrl}{1,256}");
-    private static final int MAX_HELP_BYTES = 64 << 10;
+    private static final Duration HELP_TIMEOUT = Duration.ofSeconds(10);
     private static final Map<List<String>, Boolean> SOCKET_SUPPORT = new ConcurrentHashMap<>();
 
     private PerSessionRserver() {}
@@ -91,26 +91,23 @@ final class PerSessionRserver {
     /// fail to start if given `--www-socket`.
     /// @param rserver the program and its initial arguments
     static boolean supportsUnixSockets(List<String> rserver) {
-        return SOCKET_SUPPORT.computeIfAbsent(rserver, PerSessionRserver::detectSocketSupport);
+        Boolean known = SOCKET_SUPPORT.get(rserver);
+        if (known != null) return known;
+        boolean isSupported = detectSocketSupport(rserver);
+        // An interrupted query says nothing about the program.
+        if (!Thread.currentThread().isInterrupted()) SOCKET_SUPPORT.put(rserver, isSupported);
+        return isSupported;
     }
 
     /// Looks for `--www-socket` in the output of `rserver --help`. If the output is inconclusive, returns true; any
     /// real problem then appears when the server starts.
     private static boolean detectSocketSupport(List<String> rserver) {
-        List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", "10"));
-        command.addAll(rserver);
+        List<String> command = new ArrayList<>(rserver);
         command.add("--help");
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectInput(Path.of("/dev/null").toFile())
-                    .start();
-            try (var output = process.getInputStream()) {
-                String help = new String(output.readNBytes(MAX_HELP_BYTES), StandardCharsets.UTF_8);
-                return help.contains("--www-socket") || !help.contains("--www-port");
-            } finally {
-                process.destroyForcibly();
-            }
+            String help =
+                    ChildProgram.of(command).mergeErrors().runAsIo(HELP_TIMEOUT).output();
+            return help.contains("--www-socket") || !help.contains("--www-port");
         } catch (IOException failed) {
             return true;
         }

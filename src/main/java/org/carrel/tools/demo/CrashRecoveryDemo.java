@@ -1,10 +1,8 @@
 package org.carrel.tools.demo;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.Threads;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.server.host.CarrelInstallation;
 import org.carrel.server.lifecycle.StartException;
@@ -107,14 +106,11 @@ final class CrashRecoveryDemo {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), CarrelInstallation.MAIN));
         command.addAll(arguments);
         command.addAll(List.of("--password", "-"));
-        Process started = new ProcessBuilder(command)
-                .redirectOutput(output)
-                .redirectError(output)
+        return ChildProgram.of(command)
+                .input(password + "\n")
+                .output(output)
+                .errors(output)
                 .start();
-        try (OutputStream in = started.getOutputStream()) {
-            in.write((password + "\n").getBytes(StandardCharsets.UTF_8));
-        }
-        return started;
     }
 
     private void awaitReady(Process demo, String hint) throws IOException, StartException, InterruptedException {

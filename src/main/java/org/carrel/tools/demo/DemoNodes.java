@@ -1,11 +1,10 @@
 package org.carrel.tools.demo;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.carrel.base.Threads;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.server.host.CarrelInstallation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,13 +76,11 @@ final class DemoNodes {
             command.add("--take-over");
             Path logFile = logFile(state.apply(node));
             Files.createDirectories(logFile.getParent());
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile.toFile()))
+            Process process = ChildProgram.of(command)
+                    .input(password + "\n")
+                    .mergeErrors()
+                    .output(Redirect.appendTo(logFile.toFile()))
                     .start();
-            try (OutputStream stdin = process.getOutputStream()) {
-                stdin.write((password + "\n").getBytes(StandardCharsets.UTF_8));
-            }
             NodeProcess other = new NodeProcess(node, process, logFile);
             started.add(other);
             process.onExit().thenRun(() -> reportFailure(other));

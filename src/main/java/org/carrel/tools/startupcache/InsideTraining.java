@@ -1,6 +1,7 @@
 package org.carrel.tools.startupcache;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.carrel.base.RandomBytes;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.cluster.trust.PinnedServerKey;
 import org.carrel.launch.inside.FrameSocket;
 import org.carrel.launch.inside.InsideCredentials;
@@ -56,7 +58,10 @@ public final class InsideTraining {
             List<String> command = new ArrayList<>(List.of(args));
             command.addAll(List.of("--credentials", credentials.toString(), "--directory", directory.toString()));
             command.addAll(List.of("--", "/bin/sh", "-c", "echo started; exec sleep 60"));
-            Process inside = new ProcessBuilder(command).inheritIO().start();
+            Process inside = ChildProgram.of(command)
+                    .output(Redirect.INHERIT)
+                    .errors(Redirect.INHERIT)
+                    .start();
             try {
                 exercise(node, key, app);
                 if (!inside.waitFor(TIMEOUT)) throw new IOException("the training run did not end");

@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.app.Container;
 import org.carrel.launch.LaunchException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Tests how [DockerImages] handles the engine's responses. `DockerLauncherTest` covers real images from a real
 /// registry.
@@ -43,5 +49,17 @@ class DockerImagesTest {
         assertThat(images.idOf("tiny:1")).isEmpty();
         engine.refuseConnections();
         assertThat(images.idOf("tiny:1")).isEmpty();
+    }
+
+    @Test
+    @Timeout(30)
+    void an_engine_that_hangs_costs_only_its_deadline() throws IOException {
+        try (ServerSocketChannel hanging =
+                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            DockerApi api = new DockerApi(() -> SocketChannel.open(hanging.getLocalAddress()), Duration.ofMillis(100));
+            assertThatThrownBy(() -> new DockerImages(api, Optional.empty()).prepare(new Container("tiny:1"), _ -> {}))
+                    .isInstanceOf(LaunchException.class)
+                    .hasMessageContaining("the container engine did not respond within");
+        }
     }
 }

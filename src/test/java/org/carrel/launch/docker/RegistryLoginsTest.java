@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import org.carrel.domain.app.Container;
 import org.carrel.launch.LaunchException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the formats in which `docker login` stores credentials. Sources: docker/cli, `config/types/authconfig.go` and
@@ -23,12 +25,15 @@ class RegistryLoginsTest {
     @TempDir
     private Path directory;
 
+    private Duration helperTimeout = Duration.ofMinutes(1);
+
     private static String text(String login) {
         return Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
     }
 
     private RegistryLogins logins(String json) throws IOException {
-        return new RegistryLogins(Files.writeString(directory.resolve("config.json"), json), "/nowhere:" + directory);
+        return new RegistryLogins(
+                Files.writeString(directory.resolve("config.json"), json), "/nowhere:" + directory, helperTimeout);
     }
 
     private JsonNode sent(String image, String json) throws IOException {
@@ -90,5 +95,17 @@ class RegistryLoginsTest {
                     .isInstanceOf(LaunchException.class)
                     .hasMessageContaining("could not get the credentials for the registry r.example");
         }
+    }
+
+    @Test
+    @Timeout(60)
+    void a_credential_helper_whose_child_hangs_costs_only_its_deadline() throws Exception {
+        helper("sleep 120; echo late");
+        helperTimeout = Duration.ofMillis(100);
+        assertThat(logins("{\"credsStore\": \"safe\"}")
+                        .of("r.example/x")
+                        .problem()
+                        .orElseThrow())
+                .contains("docker-credential-safe did not finish within");
     }
 }

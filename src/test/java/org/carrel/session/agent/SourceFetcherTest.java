@@ -1,12 +1,14 @@
 package org.carrel.session.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.carrel.support.GitRepositories.commit;
 import static org.carrel.support.GitRepositories.git;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -16,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
@@ -30,6 +33,7 @@ import org.carrel.support.Needs.Thing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -259,11 +263,22 @@ class SourceFetcherTest {
 
     @Test
     @Needs(Thing.GIT)
-    void a_lookup_that_times_out_is_not_called_a_download() throws Exception {
+    @Timeout(60)
+    void a_git_that_hangs_is_killed_at_the_deadline() throws Exception {
         try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "git://127.0.0.1:" + unresponsive.getLocalPort() + "/a.git";
-            assertThatThrownBy(() -> sourceFetcher.findCommit(APP, address, "main", Duration.ZERO))
-                    .hasMessageStartingWith("the lookup timed out");
+            FutureTask<Socket> connection = new FutureTask<>(unresponsive::accept);
+            Thread.startVirtualThread(connection);
+            // On a busy machine, the deadline can pass before git has connected.
+            while (!connection.isDone())
+                assertThatThrownBy(() -> sourceFetcher.findCommit(APP, address, "main", Duration.ofSeconds(1)))
+                        .hasMessageStartingWith("the lookup timed out");
+            try (Socket git = connection.get()) {
+                git.setSoTimeout(30_000);
+                assertThatCode(git.getInputStream()::readAllBytes)
+                        .as("git has ended")
+                        .doesNotThrowAnyException();
+            }
         }
     }
 

@@ -7,10 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.carrel.base.file.FileStamps;
+import org.carrel.support.Await;
+import org.carrel.support.Needs;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class InstalledProgramsTest {
@@ -27,7 +31,8 @@ class InstalledProgramsTest {
     """);
         assertThat(r.toFile().setExecutable(true)).isTrue();
         AtomicLong now = new AtomicLong();
-        InstalledPrograms programs = new InstalledPrograms(List.of(directory.toString()), now::get);
+        InstalledPrograms programs =
+                new InstalledPrograms(List.of(directory.toString()), now::get, Duration.ofMinutes(1));
         Function<Duration, Optional<String>> problemAfter = time -> {
             now.addAndGet(time.toNanos());
             return programs.shinyProblem();
@@ -52,5 +57,57 @@ class InstalledProgramsTest {
     @Test
     void the_sbin_directories_are_searched_because_sessions_have_them() {
         assertThat(InstalledPrograms.withOwnPath("").has("nologin")).isTrue();
+    }
+
+    @Test
+    @Needs(Needs.Thing.R)
+    @Timeout(60)
+    void callers_share_one_deadline_for_an_r_that_hangs_in_its_profile() throws Exception {
+        Files.writeString(directory.resolve(".Rprofile"), "Sys.sleep(120)\n");
+        InstalledPrograms programs = withR("echo $$ >>runs; exec R \"$@\"", Duration.ofSeconds(2), new AtomicLong());
+        FutureTask<Optional<String>> rserve = new FutureTask<>(programs::rserveProblem);
+        Thread.startVirtualThread(rserve);
+        assertThat(List.of(programs.shinyProblem(), rserve.get(), programs.markdownProblem()))
+                .allSatisfy(problem -> assertThat(problem.orElseThrow()).startsWith("R did not respond within 2 s"));
+        List<String> runs = Files.readAllLines(directory.resolve("runs"));
+        assertThat(runs).hasSize(1);
+        Await.until(
+                "R has ended",
+                () -> ProcessHandle.of(Long.parseLong(runs.getFirst())).isEmpty());
+    }
+
+    @Test
+    @Timeout(60)
+    void a_query_that_hangs_does_not_delay_a_known_package_and_its_interruption_is_not_cached() throws Exception {
+        AtomicLong now = new AtomicLong();
+        InstalledPrograms programs = withR("rm hang && sleep 120; echo '[/site||]'", Duration.ofMinutes(5), now);
+        assertThat(programs.shinyProblem()).isEmpty();
+        Path hang = Files.createFile(directory.resolve("hang"));
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        Thread query = Thread.startVirtualThread(programs::rserveProblem);
+        Await.until("R hangs", () -> Files.notExists(hang));
+        assertThat(programs.shinyProblem()).isEmpty();
+        query.interrupt();
+        assertThat(programs.rserveProblem().orElseThrow()).contains("R did not find the package");
+    }
+
+    @Test
+    void a_timeout_keeps_the_known_packages() throws Exception {
+        AtomicLong now = new AtomicLong();
+        InstalledPrograms programs = withR("[ -e hang ] && sleep 120; echo '[/site||]'", Duration.ofMillis(200), now);
+        Await.until("R responds in time", () -> {
+            now.addAndGet(Duration.ofMinutes(1).toNanos());
+            return programs.shinyProblem().isEmpty();
+        });
+        Files.createFile(directory.resolve("hang"));
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        assertThat(programs.rserveProblem().orElseThrow()).startsWith("R did not respond");
+        assertThat(programs.rLibrary()).contains("/site");
+    }
+
+    private InstalledPrograms withR(String script, Duration timeout, AtomicLong now) throws Exception {
+        Path r = Files.writeString(directory.resolve("R"), "#!/bin/sh\ncd \"${0%/*}\"\n" + script);
+        assertThat(r.toFile().setExecutable(true)).isTrue();
+        return new InstalledPrograms(List.of(directory.toString()), now::get, timeout);
     }
 }

@@ -1,14 +1,14 @@
 package org.carrel.feature.acme.client;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Threads;
+import org.carrel.base.child.ChildProgram;
+import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.feature.acme.AcmeSettings;
 import org.carrel.feature.acme.OrderException;
 import org.slf4j.Logger;
@@ -20,9 +20,6 @@ final class DnsRecords implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DnsRecords.class);
 
     static final Duration HOOK_TIMEOUT = Duration.ofMinutes(5);
-
-    /// A process that the hook left running can keep the output open.
-    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(1);
 
     private record TxtRecord(String name, String value) {}
 
@@ -68,57 +65,34 @@ final class DnsRecords implements AutoCloseable {
     private void run(String action, TxtRecord record) throws OrderException, InterruptedException {
         List<String> command = new ArrayList<>(settings.orElseThrow().hook());
         command.addAll(List.of(action, record.name(), record.value()));
-        Process process = start(command);
-        StringBuffer output = new StringBuffer();
-        Thread reader = Threads.startDaemon("dns-hook", () -> readTail(process, output));
-        boolean hasEnded;
+        ChildProgram hook = ChildProgram.of(command)
+                .directory(Path.of("/"))
+                .environment(all ->
+                        all.keySet().removeIf(name -> name.startsWith("CARREL_") || name.equals("NOTIFY_SOCKET")))
+                .mergeErrors();
+        StringBuilder output = new StringBuilder();
+        String failure;
         try {
-            hasEnded = process.waitFor(timeout);
-        } finally {
-            if (process.isAlive()) kill(process.toHandle());
-        }
-        if (hasEnded && process.exitValue() == 0) return;
-        reader.join(OUTPUT_TIMEOUT);
-        // The hook's own arguments are left out, because they may contain a secret.
-        throw new OrderException("the DNS hook `" + command.getFirst() + " " + action + " " + record.name() + "` "
-                + (hasEnded
-                        ? "exited with status " + process.exitValue()
-                        : "did not finish within " + timeout.toSeconds() + " s")
-                + (output.isEmpty() ? "" : ": " + OrderErrors.quote(output.toString()))
-                + ". Test the hook as Carrel's system user");
-    }
-
-    private static Process start(List<String> command) throws OrderException {
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(new File("/"))
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("CARREL_") || name.equals("NOTIFY_SOCKET"));
-        try {
-            return builder.start();
+            int status = hook.streamLines(timeout, line -> appendToTail(output, line))
+                    .status();
+            if (status == 0) return;
+            failure = "exited with status " + status;
+        } catch (ChildTimeoutException _) {
+            failure = "did not finish within " + timeout.toSeconds() + " s";
         } catch (IOException failed) {
             throw new OrderException(
                     "could not start the DNS hook: " + OrderErrors.quote(String.valueOf(failed.getMessage()))
                             + ". Install the program on every gateway, and allow Carrel's system user to run it");
         }
-    }
-
-    private static void kill(ProcessHandle hook) {
-        List<ProcessHandle> descendants = hook.descendants().toList();
-        hook.destroyForcibly();
-        descendants.forEach(ProcessHandle::destroyForcibly);
+        // The hook's own arguments are left out, because they may contain a secret.
+        throw new OrderException("the DNS hook `" + command.getFirst() + " " + action + " " + record.name() + "` "
+                + failure + (output.isEmpty() ? "" : ": " + OrderErrors.quote(output.toString()))
+                + ". Test the hook as Carrel's system user");
     }
 
     /// Keeps the end of the output, where programs print their errors.
-    private static void readTail(Process process, StringBuffer tail) {
-        try (Reader output = process.inputReader(StandardCharsets.UTF_8)) {
-            char[] buffer = new char[4096];
-            for (int count; (count = output.read(buffer)) >= 0; ) {
-                tail.append(buffer, 0, count);
-                tail.delete(0, Math.max(0, tail.length() - OrderErrors.MAX_QUOTE_LENGTH));
-            }
-        } catch (IOException _) {
-            // The exit status still shows whether the hook worked.
-        }
+    private static void appendToTail(StringBuilder tail, String line) {
+        tail.append(line).append('\n');
+        tail.delete(0, Math.max(0, tail.length() - OrderErrors.MAX_QUOTE_LENGTH));
     }
 }

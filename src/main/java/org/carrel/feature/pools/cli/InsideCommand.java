@@ -1,6 +1,7 @@
 package org.carrel.feature.pools.cli;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.pools.inside.OwnershipFile;
 import org.carrel.feature.pools.inside.PoolMachineAgentServer;
@@ -122,7 +124,10 @@ public final class InsideCommand implements Callable<Integer> {
 
     private static void powerOff() {
         try {
-            new ProcessBuilder(List.of("systemctl", "poweroff")).inheritIO().start();
+            ChildProgram.of(List.of("systemctl", "poweroff"))
+                    .output(Redirect.INHERIT)
+                    .errors(Redirect.INHERIT)
+                    .runAsIo(Duration.ofMinutes(1));
         } catch (IOException failure) {
             // A machine that fails to stop is terminated after a while.
             System.err.println("carrel: could not shut down this machine: " + failure.getMessage());

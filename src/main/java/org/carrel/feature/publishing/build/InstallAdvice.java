@@ -1,8 +1,9 @@
 package org.carrel.feature.publishing.build;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,11 +12,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.child.ChildProgram;
 
 /// Tells an administrator how to install missing R or Python packages. A Debian package is named only if apt knows it.
 /// @param debianPackages the names of the R and Python packages in apt's lists
 record InstallAdvice(Set<String> debianPackages) {
-    private static final String APT_TIMEOUT_SECONDS = "15";
+    private static final Duration APT_TIMEOUT = Duration.ofSeconds(15);
     private static final List<String> PIP = List.of("pip");
     /// Matches the directory of an app that `carrel apply` has distributed.
     private static final Pattern REVISION_COPY = Pattern.compile("/revisions/(trees|apps)/[0-9a-f]{64}(/|$)");
@@ -48,15 +50,17 @@ record InstallAdvice(Set<String> debianPackages) {
     }
 
     private static Set<String> askApt() {
-        ProcessBuilder apt = new ProcessBuilder("timeout", APT_TIMEOUT_SECONDS, "apt-cache", "pkgnames")
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
-        try (var names = apt.start().inputReader()) {
-            return names.lines()
-                    .filter(name -> name.startsWith("r-") || name.startsWith("python3-"))
-                    .collect(Collectors.toUnmodifiableSet());
-        } catch (IOException | UncheckedIOException unavailable) {
-            return Set.of();
+        Set<String> names = new HashSet<>();
+        try {
+            ChildProgram.of(List.of("apt-cache", "pkgnames")).streamLines(APT_TIMEOUT, name -> {
+                if (name.startsWith("r-") || name.startsWith("python3-")) names.add(name);
+            });
+        } catch (IOException _) {
+            // The advice also works without the names of Debian's packages.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
+        return Set.copyOf(names);
     }
 
     /// Returns installation advice that completes the sentence "ask an administrator to …".

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,20 +129,15 @@ final class MachineTools {
 
     /// Runs a tool that prints only a few lines, and returns them.
     static List<String> output(Path program, List<String> arguments) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of(program.toString()), arguments.stream())
-                        .toList())
-                .directory(new File("/"))
-                .redirectInput(new File("/dev/null"))
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().clear();
-        // Hide the packages in Carrel's own home directory, because sessions cannot see them.
-        builder.environment().putAll(Map.of("PATH", String.join(":", PATH), "HOME", "/nonexistent"));
-        Process process = builder.start();
-        try {
-            if (!process.waitFor(TIMEOUT)) throw new IOException("no response within " + TIMEOUT.toSeconds() + " s");
-            return process.inputReader().lines().toList();
-        } finally {
-            process.destroyForcibly();
-        }
+        List<String> command =
+                Stream.concat(Stream.of(program.toString()), arguments.stream()).toList();
+        return ChildProgram.isolated(command)
+                .variable("PATH", String.join(":", PATH))
+                // Hide the packages in Carrel's own home directory, because sessions cannot see them.
+                .variable("HOME", "/nonexistent")
+                .run(TIMEOUT)
+                .output()
+                .lines()
+                .toList();
     }
 }
