@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # `./carrel test`: selects a tier or a scenario, installs what it needs, runs it and reports the result.
-# The script `carrel` sources this file and provides ROOT, TARGET, say, die, have, find_jdk and with_progress.
+# The script `carrel` sources this file after src/build/checkout.sh, and provides ROOT, TARGET, say, die, have and find_jdk.
 
 # shellcheck source=src/test/runner/packages.sh
 . "$ROOT/src/test/runner/packages.sh"

@@ -52,8 +52,9 @@ END
 fresh_home() {
     rm -rf "$box/a home" "$box/unpacked" "$box/no-arm" "$box/jvm" "$box/bin" "$box/elsewhere" "$box/trained" "$box/aot-breaks" "$box/layer-breaks" "$box/builds" "$box/build-breaks" "$box/edit" "$box/unformatted"
     home="$box/a home"
-    mkdir -p "$home/src/main" "$box/bin" "$box/jvm" "$box/elsewhere"
+    mkdir -p "$home/src/main" "$home/src/build" "$box/bin" "$box/jvm" "$box/elsewhere"
     cp "$project/carrel" "$home/carrel"
+    cp "$project"/src/build/*.sh "$home/src/build/"
     printf '<project>\n  <version>0.7</version>\n</project>\n' >"$home/pom.xml"
     echo one >"$home/src/main/A.java"
     touch -d '1 hour ago' "$home/pom.xml" "$home/src/main/A.java" "$home/src/main"
@@ -311,6 +312,12 @@ release_read_only() {
     expect 'unpack it again' "$release/carrel" up
     expect 'needs a checkout' "$release/carrel" test
     expect 'needs a checkout' "$release/carrel" dist
+    rm "$release/program/carrel.jar"
+    expect 'unpack it again' "$release/carrel" up
+}
+release_has_no_build_code() {
+    unpacked
+    fails grep -E '^[^#]*(mvn|pom\.xml|gzip)' "$release/carrel"
 }
 release_same() {
     has_sources
@@ -433,6 +440,7 @@ it 'long scenarios are listed, and run by name with their parameters' test_scena
 it 'a release runs without Maven, from its own place' release_runs
 it 'in a release, build prepares the quick start' release_prepares
 it 'a release that is not whole says so, and does nothing that needs sources' release_read_only
+it 'the launcher of a release has no code that builds or packs' release_has_no_build_code
 it 'the same sources make the same release, byte for byte' release_same
 it 'a release without the parts of one machine is not made' release_both
 it 'on a board with 1 GB the server gets flags that leave memory for sessions' small_board
