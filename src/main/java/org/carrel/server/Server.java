@@ -63,6 +63,7 @@ public final class Server implements AutoCloseable {
     private final Gateway gateway;
     private final JoinDeadline joinDeadline;
     private volatile boolean isAccepting;
+    private volatile long acceptingSinceNanos;
     private final Optional<String> revisionFailure;
     private volatile Optional<ClusterMembership> membership = Optional.empty();
 
@@ -172,6 +173,10 @@ public final class Server implements AutoCloseable {
 
     private void awaitSharedState() throws InterruptedException {
         while (!isAccepting || !hasFinishedJoining()) TimeUnit.MILLISECONDS.sleep(100);
+        // Roles arrive some seconds after joining. Until then, the holder of every claim would seem to be gone.
+        while (!cluster.gateways().knowsAllMembers()
+                && System.nanoTime() - acceptingSinceNanos < PEER_WAIT_TIMEOUT.toNanos())
+            TimeUnit.MILLISECONDS.sleep(100);
         // Joining can reveal peers that were unknown at startup.
         cluster.awaitInitialSync(PEER_WAIT_TIMEOUT);
     }
@@ -240,6 +245,7 @@ public final class Server implements AutoCloseable {
         cluster.awaitInitialSync(PEER_WAIT_TIMEOUT);
         log.info("accepting requests others_heard_ms={}", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
         gateway.accept();
+        acceptingSinceNanos = System.nanoTime();
         isAccepting = true;
     }
 

@@ -75,7 +75,7 @@ public final class AcmeFeature implements Feature {
     private static void startRenewals(
             NodeContext node, RunningNode running, CertificateOrders orders, AutomaticCertificate certificate) {
         RenewalScheduler scheduler =
-                new RenewalScheduler(orders, certificate, running.cluster().gateways()::reachable);
+                new RenewalScheduler(orders, certificate, running.cluster().gateways()::reachable, node.time);
         Loop checks = Loop.every("certificate-orders", CHECK_INTERVAL, () -> {
             certificate.refresh();
             scheduler.orderIfDue();

@@ -7,42 +7,40 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.carrel.cluster.claim.Claimant;
+import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.JobClaim;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.acme.api.CertificateInfo;
-import org.carrel.peer.membership.Gateways;
 
 /// Decides when this gateway orders a certificate (ADR 74).
-///
-/// When an order is due, the responding gateways take turns. The first one orders at once, and each of the others waits
-/// a little longer for a claim to appear. A gateway that runs an older version or has other settings therefore delays
-/// the order, but cannot prevent it.
 final class RenewalScheduler {
     static final Duration TURN = Duration.ofSeconds(15);
     /// After this time, a claim is ignored even if its gateway still responds.
     static final Duration CLAIM_TIMEOUT = Duration.ofHours(1);
-    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
-
     private final CertificateOrders orders;
     private final CertificateStore store;
     private final AutomaticCertificate listener;
     private final NodeName node;
     private final InstantSource time;
     private final Supplier<List<NodeName>> gateways;
+    private final Claimant claimant;
     private volatile boolean isRequested;
     private volatile boolean isOrdering;
-    private Optional<Waiting> waiting = Optional.empty();
-
-    /// @param after the attempt that preceded the wait. Each new attempt starts the turns again
-    private record Waiting(Instant since, Optional<OrderAttempt> after) {}
 
     /// @param gateways supplies the gateways that respond
-    RenewalScheduler(CertificateOrders orders, AutomaticCertificate listener, Supplier<List<NodeName>> gateways) {
+    RenewalScheduler(
+            CertificateOrders orders,
+            AutomaticCertificate listener,
+            Supplier<List<NodeName>> gateways,
+            InstantSource steadyTime) {
         this.listener = listener;
         this.orders = orders;
         this.store = orders.store();
         this.node = orders.node();
         this.time = orders.time();
         this.gateways = gateways;
+        claimant = new Claimant(ClusterJob.of("certificate", store.spec().id()).withTurns(TURN), node, steadyTime);
     }
 
     /// Orders a certificate if it is this gateway's turn. One thread calls this method periodically.
@@ -52,7 +50,7 @@ final class RenewalScheduler {
         Instant now = time.instant();
         if (!isGateway() || attempt.filter(this::isRunning).isPresent()) {
             isRequested = false;
-            waiting = Optional.empty();
+            claimant.reset();
             return;
         }
         if (!isRequested && !isMyTurn(certificate, attempt, now)) return;
@@ -62,29 +60,21 @@ final class RenewalScheduler {
         } finally {
             isRequested = false;
             isOrdering = false;
-            waiting = Optional.empty();
+            claimant.reset();
         }
     }
 
     private boolean isMyTurn(Optional<IssuedCertificate> certificate, Optional<OrderAttempt> attempt, Instant now) {
         if (nextOrderTime(certificate, attempt).filter(now::isBefore).isPresent()) {
-            waiting = Optional.empty();
+            claimant.reset();
             return false;
         }
-        Waiting current = waiting.filter(it -> it.after.equals(attempt)).orElse(new Waiting(now, attempt));
-        waiting = Optional.of(current);
-        return !now.isBefore(current.since.plus(TURN.multipliedBy(position(attempt))));
+        return claimant.isMyTurn(gateways.get(), attempt.map(this::claimOf), attempt);
     }
 
-    /// The gateway that failed goes last, because the cause may be local to it. A gateway that was restarted during its
-    /// order goes first, because the others still honor its claim.
-    private int position(Optional<OrderAttempt> attempt) {
-        List<String> ranked = Gateways.rank("certificate", store.spec().id(), gateways.get()).stream()
-                .map(NodeName::value)
-                .toList();
-        int first = attempt.map(it -> Math.max(0, ranked.indexOf(it.node()) + (it.failed() ? 1 : 0)))
-                .orElse(0);
-        return Math.floorMod(ranked.indexOf(node.value()) - first, ranked.size());
+    private JobClaim claimOf(OrderAttempt attempt) {
+        return JobClaim.dated(new NodeName(attempt.node()), attempt.startedAt(), CLAIM_TIMEOUT, time.instant())
+                .failedIf(attempt.failed());
     }
 
     /// @return empty if the first order has not been attempted
@@ -97,14 +87,11 @@ final class RenewalScheduler {
     private boolean isRunning(OrderAttempt attempt) {
         if (attempt.failed()) return false;
         if (attempt.node().equals(node.value())) return isOrdering;
-        return hasPlausibleTime(attempt)
-                && time.instant().isBefore(attempt.startedAt().plus(CLAIM_TIMEOUT))
-                && gateways.get().contains(new NodeName(attempt.node()));
+        return claimOf(attempt).isHeldAmong(gateways.get());
     }
 
-    /// A gateway whose clock is far ahead must not postpone the other gateways' orders.
     private boolean hasPlausibleTime(OrderAttempt attempt) {
-        return attempt.startedAt().isBefore(time.instant().plus(MAX_CLOCK_SKEW));
+        return JobClaim.isPlausible(attempt.startedAt(), time.instant());
     }
 
     boolean isGateway() {

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.cluster.claim.ClusterJob;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.view.OtherNode;
@@ -104,13 +106,15 @@ final class AlertNotifier {
                 .toList();
     }
 
-    /// The sender is the first by name of the responding nodes that offer to notify the recipient. Agents and nodes of
-    /// earlier versions offer nothing.
+    /// The sender is one of the responding nodes that offer to notify the recipient. Agents and nodes of earlier
+    /// versions offer nothing.
     private boolean isSender(Recipient recipient, View view) {
-        return view.others().values().stream()
+        Stream<NodeName> others = view.others().values().stream()
                 .filter(it -> it.state() != OtherNode.State.UNREACHABLE)
-                .filter(it -> it.name().value().compareTo(me.value()) < 0)
-                .noneMatch(it -> reportOf(it.name()).recipients().contains(recipient.id));
+                .map(OtherNode::name)
+                .filter(it -> reportOf(it).recipients().contains(recipient.id));
+        List<NodeName> candidates = Stream.concat(Stream.of(me), others).toList();
+        return ClusterJob.of("alerts", recipient.id).rank(candidates).getFirst().equals(me);
     }
 
     private ProblemReport reportOf(NodeName node) {

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.cluster.claim.JobClaim;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.app.Source;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.replication.Latest;
 import org.carrel.session.agent.BranchCommits;
 
@@ -40,6 +42,12 @@ public record BranchRecord(
     /// Returns the commit that is waiting to become live.
     Optional<String> candidate() {
         return head.value().equals(live.value()) ? Optional.empty() : head.value();
+    }
+
+    Optional<JobClaim> claim() {
+        return lookup.value()
+                .map(it -> JobClaim.heldBy(new NodeName(it.node()))
+                        .failedIf(it.error().isPresent()));
     }
 
     Optional<String> lookupError() {

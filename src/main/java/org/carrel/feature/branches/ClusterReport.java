@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.carrel.cluster.claim.ClusterJob;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.peer.membership.Gateways;
 import org.carrel.session.agent.CheckoutStatus;
 
 /// The state of the branches on all responding nodes, and the decisions that follow from it.
@@ -18,20 +18,13 @@ record ClusterReport(Map<NodeName, BranchReports.Report> nodes, List<NodeName> g
 
     /// Returns the gateway that follows the branch. A gateway keeps this job until one of its lookups fails.
     Optional<NodeName> follower(String key, BranchRecord record) {
-        List<NodeName> ranked = Gateways.rank(
-                "branch",
-                key,
-                nodes.entrySet().stream()
-                        .filter(node -> gateways.contains(node.getKey())
-                                && node.getValue().keys().contains(key))
-                        .map(Map.Entry::getKey)
-                        .toList());
-        int last = record.lookup()
-                .value()
-                .map(lookup -> ranked.stream().map(NodeName::value).toList().indexOf(lookup.node()))
-                .orElse(-1);
-        if (last < 0) return ranked.stream().findFirst();
-        return Optional.of(ranked.get(record.lookupError().isPresent() ? (last + 1) % ranked.size() : last));
+        List<NodeName> candidates = nodes.entrySet().stream()
+                .filter(node -> gateways.contains(node.getKey())
+                        && node.getValue().keys().contains(key))
+                .map(Map.Entry::getKey)
+                .toList();
+        return ClusterJob.of("branch", key).order(candidates, record.claim()).stream()
+                .findFirst();
     }
 
     /// Returns the checkouts of the nodes that run the app, sorted by node name.

@@ -9,13 +9,14 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
-import org.carrel.peer.membership.Gateways;
 
 /// Selects the users whose status this node checks with their identity providers.
 ///
@@ -43,6 +44,6 @@ public record ProviderLookupAssignment(
     }
 
     static NodeName assignedGateway(UserId user, List<NodeName> gateways) {
-        return Gateways.rank("lookup", user.value(), gateways).getFirst();
+        return ClusterJob.of("lookup", user.value()).rank(gateways).getFirst();
     }
 }

@@ -13,11 +13,11 @@ import org.carrel.auth.registry.RemoteUserNames;
 import org.carrel.cluster.FileUsers;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.Nodes.Responses;
+import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
-import org.carrel.peer.membership.Gateways;
 
 /// Checks whether a new user's name is already in another gateway's users file.
 ///

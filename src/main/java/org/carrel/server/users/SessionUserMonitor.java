@@ -14,12 +14,12 @@ import org.carrel.base.Loop;
 import org.carrel.cluster.FileUsers;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.sharing.Participant;
 import org.carrel.domain.user.UserId;
-import org.carrel.peer.membership.Gateways;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -26,10 +26,10 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.carrel.base.audit.Audit;
+import org.carrel.cluster.claim.ClusterJob;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.peer.membership.Gateways;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TestClock;
@@ -74,7 +74,8 @@ public final class RenewalFixture {
                     new CertificateOrders(
                             store, (account, _, responses) -> order(account, responses), name, audited::add, time),
                     certificate,
-                    () -> responding.stream().map(it -> it.name).toList());
+                    () -> responding.stream().map(it -> it.name).toList(),
+                    clock);
             responding.add(this);
         }
 
@@ -126,8 +127,8 @@ public final class RenewalFixture {
     /// Starts gateways, and returns them in the order of their turns.
     List<TestGateway> start(String... names) throws IOException {
         List<TestGateway> started = new ArrayList<>();
-        for (NodeName name : Gateways.rank(
-                "certificate", SPEC.id(), Stream.of(names).map(NodeName::new).toList()))
+        for (NodeName name : ClusterJob.of("certificate", SPEC.id())
+                .rank(Stream.of(names).map(NodeName::new).toList()))
             started.add(new TestGateway(name, new MemoryDisk(), SPEC));
         replicate();
         return started;

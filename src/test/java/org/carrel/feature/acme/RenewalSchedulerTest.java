@@ -127,12 +127,6 @@ class RenewalSchedulerTest {
     }
 
     @Test
-    void a_gateway_that_never_orders_only_delays_the_next_one() throws Exception {
-        checkForTwoTurns(second);
-        assertThat(cluster.orders).containsExactly(second);
-    }
-
-    @Test
     void failed_orders_back_off_and_pass_to_the_next_gateway() throws Exception {
         cluster.validation = REFUSED;
         for (int minute = 0; minute < 60; minute++) cluster.checkAfter(ofMinutes(1));

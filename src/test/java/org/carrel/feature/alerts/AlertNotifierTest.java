@@ -24,7 +24,8 @@ import org.carrel.support.TestClock;
 import org.carrel.support.TestMembers;
 import org.junit.jupiter.api.Test;
 
-/// Runs the notifiers of several nodes on replicated stores, with a manually advanced clock.
+/// Runs the notifiers of several nodes on replicated stores, with a manually advanced clock. Of the senders,
+/// n2 ranks first.
 class AlertNotifierTest {
     private static final AlertType DISK = AlertType.error("disk.full", "{free} MiB free", "free up space");
     private static final AlertType APP = AlertType.warning("starts.failed", "{app} failed", "read the log")
@@ -188,8 +189,8 @@ class AlertNotifierTest {
 
     @Test
     void the_problems_of_a_failed_sender_stay_open_until_it_has_left_the_cluster() throws Exception {
-        Node first = new Node(FULL);
         new Node();
+        Node first = new Node(FULL);
         runMinutes(3);
         first.isUp = false;
         runMinutes(30);
@@ -197,15 +198,15 @@ class AlertNotifierTest {
         runMinutes(14);
         assertThat(sent).hasSize(1);
         runMinutes(2);
-        assertThat(sent).extracting(Notification::node).containsExactly("n1", "n2");
+        assertThat(sent).extracting(Notification::node).containsExactly("n2", "n1");
     }
 
     @Test
     void another_gateway_sends_if_the_first_cannot() throws Exception {
-        new Node(FULL).canSend = false;
         new Node();
+        new Node(FULL).canSend = false;
         runMinutes(20);
-        assertThat(sent).extracting(Notification::node).containsExactly("n2");
+        assertThat(sent).extracting(Notification::node).containsExactly("n1");
     }
 
     @Test

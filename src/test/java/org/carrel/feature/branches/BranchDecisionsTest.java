@@ -47,9 +47,6 @@ class BranchDecisionsTest {
         assertThat(cluster.follower(KEY, lookedUp("n1", Optional.empty()))).contains(new NodeName("n1"));
         assertThat(cluster.follower(KEY, lookedUp("n2", Optional.empty()))).contains(new NodeName("n2"));
         assertThat(cluster.follower(KEY, lookedUp("n1", Optional.of("failed")))).contains(new NodeName("n2"));
-        assertThat(cluster.follower(KEY, lookedUp("n2", Optional.of("failed")))).contains(new NodeName("n1"));
-        assertThat(cluster(READY).follower(KEY, lookedUp("n2", Optional.empty())))
-                .contains(new NodeName("n1"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.carrel.tools.simulator;
 import java.util.Optional;
 import org.carrel.base.simulation.InvariantViolation;
 import org.carrel.base.simulation.SimulationScenario;
+import org.carrel.cluster.claim.ClaimScenario;
 import org.carrel.feature.fronts.simulator.FrontScenario;
 import org.carrel.feature.pools.simulator.PoolScenario;
 
@@ -10,14 +11,18 @@ import org.carrel.feature.pools.simulator.PoolScenario;
 public final class SeedSearch {
     private SeedSearch() {}
 
-    /// Takes `cluster` or `pool`, and the number of seeds. Exits with status 1 if a scenario fails.
+    /// Takes `cluster`, `pool` or `claim`, and the number of seeds. Exits with status 1 if a scenario fails.
     static void main(String[] args) {
-        boolean isPool = args[0].equals("pool");
         long seeds = Long.parseLong(args[1]);
         for (long seed = 1; seed <= seeds; seed++) {
-            Optional<String> violation = isPool ? Pool.brokenBy(seed) : Cluster.brokenBy(seed);
+            Optional<String> violation = switch (args[0]) {
+                case "pool" -> Pool.brokenBy(seed);
+                case "claim" -> ClaimScenario.brokenBy(seed);
+                default -> Cluster.brokenBy(seed);
+            };
             if (violation.isEmpty()) continue;
-            System.out.println((isPool ? "pool seed " : "seed ") + seed + ": " + violation.get());
+            System.out.println(
+                    (args[0].equals("cluster") ? "seed " : args[0] + " seed ") + seed + ": " + violation.get());
             System.exit(1);
         }
         System.out.println(seeds + " " + args[0] + "s simulated, no violations found");

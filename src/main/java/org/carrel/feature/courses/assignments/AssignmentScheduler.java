@@ -3,15 +3,18 @@ package org.carrel.feature.courses.assignments;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
+import org.carrel.base.Trigger;
+import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.JobClaim;
 import org.carrel.domain.machine.NodeName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,8 +25,6 @@ final class AssignmentScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AssignmentScheduler.class);
     /// How often to look for deadlines, new students and unreachable gateways.
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
-    /// The time in which a restarted gateway learns what the other gateways have done in the meantime.
-    private static final Duration STARTUP_DELAY = Duration.ofSeconds(15);
 
     /// One kind of work for an assignment, which may have been deleted.
     interface Job {
@@ -41,54 +42,50 @@ final class AssignmentScheduler implements AutoCloseable {
 
     private final AssignmentStore store;
     private final NodeName node;
-    private final Predicate<NodeName> isReachableGateway;
+    private final Supplier<List<NodeName>> gateways;
     private final ExecutorService threads;
     private final List<JobQueue> queues;
-    private final Semaphore changes = new Semaphore(0);
-    private final AtomicBoolean isStarted = new AtomicBoolean();
+    private final Loop loop = Loop.of("assignments", CHECK_INTERVAL, this::check);
 
     AssignmentScheduler(
             AssignmentStore store,
             List<Job> jobs,
             NodeName node,
-            Predicate<NodeName> isReachableGateway,
+            Supplier<List<NodeName>> gateways,
             ExecutorService threads) {
         this.store = store;
         this.node = node;
-        this.isReachableGateway = isReachableGateway;
+        this.gateways = gateways;
         this.threads = threads;
         queues = jobs.stream()
                 .map(job -> new JobQueue(job, ConcurrentHashMap.newKeySet(), new Semaphore(job.maxConcurrent(), true)))
                 .toList();
     }
 
-    void start() {
-        Duration delay = store.all().findAny().isPresent() ? STARTUP_DELAY : Duration.ZERO;
-        store.subscribe(() -> {
-            changes.release();
-            if (!isStarted.getAndSet(true)) execute(() -> watch(delay));
-        });
+    void start(Threads.Work awaitSharedState) {
+        store.subscribe(() -> loop.startAfter(Trigger.event(awaitSharedState)).request());
     }
 
-    private void watch(Duration delay) throws InterruptedException {
-        Thread.sleep(delay);
-        while (!threads.isShutdown()) {
-            changes.drainPermits();
-            startDueJobs();
-            if (store.all().findAny().isEmpty()) changes.acquire();
-            else changes.tryAcquire(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        }
+    private Trigger check() {
+        startDueJobs();
+        return store.all().findAny().isEmpty() ? Trigger.REQUEST : Trigger.after(CHECK_INTERVAL);
     }
 
     void startDueJobs() {
-        if (!isReachableGateway.test(node)) return;
         for (Assignment assignment : store.all().toList()) {
-            NodeName gateway = new NodeName(assignment.gateway().value());
-            if (!gateway.equals(node) && isReachableGateway.test(gateway)) continue;
+            if (!mayClaim(assignment)) continue;
             for (JobQueue queue : queues)
                 if (queue.job().isDue(assignment) && queue.ids().add(assignment.id()))
                     execute(() -> run(queue, assignment));
         }
+    }
+
+    /// Gateways do not wait for each other, because a late collection would include changes after the deadline.
+    private boolean mayClaim(Assignment assignment) {
+        JobClaim claim = JobClaim.heldBy(new NodeName(assignment.gateway().value()));
+        return ClusterJob.of("assignment", assignment.id())
+                .withTurns(Duration.ZERO)
+                .allows(node, gateways.get(), Optional.of(claim), Duration.ZERO);
     }
 
     private void run(JobQueue queue, Assignment assignment) throws InterruptedException {
@@ -96,11 +93,7 @@ final class AssignmentScheduler implements AutoCloseable {
         try {
             // If several gateways take over at the same time, the merge chooses one of them.
             store.recordProgress(
-                    assignment,
-                    (known, writer) ->
-                            isReachableGateway.test(new NodeName(known.gateway().value()))
-                                    ? known
-                                    : known.withGateway(node, writer));
+                    assignment, (known, writer) -> mayClaim(known) ? known.withGateway(node, writer) : known);
             Assignment current = store.find(assignment.id()).orElse(assignment);
             if (current.gateway().value().equals(node.value())) queue.job().run(current);
         } catch (IOException | RuntimeException failed) {
@@ -121,6 +114,7 @@ final class AssignmentScheduler implements AutoCloseable {
 
     @Override
     public void close() {
+        loop.stop();
         threads.shutdownNow();
     }
 }

@@ -11,7 +11,6 @@ import org.carrel.feature.files.api.CollectedWork;
 import org.carrel.feature.files.api.StorageEraser;
 import org.carrel.feature.homes.api.Failovers;
 import org.carrel.feature.homes.api.HomeLocator;
-import org.carrel.server.ClusterServices;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
 
@@ -40,7 +39,6 @@ public final class Assignments {
         };
         running.web().addRoutes(new CourseFileResources(storage, eraser, node.audit).routes());
         NodeName local = node.settings.node().name();
-        ClusterServices cluster = running.cluster();
         Handouts handouts = new Handouts(storage, sync, node.time);
         WorkCollector collector = new WorkCollector(storage, sync, node.time, node.audit);
         running.web()
@@ -51,8 +49,8 @@ public final class Assignments {
                         store,
                         List.of(handouts, collector, sync),
                         local,
-                        name -> cluster.gateways().reachable().contains(name),
+                        running.cluster().gateways()::reachable,
                         Executors.newVirtualThreadPerTaskExecutor()))
-                .start();
+                .start(running.awaitSharedState());
     }
 }

@@ -12,14 +12,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.Loop;
-import org.carrel.cluster.view.OtherNode;
+import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.view.SessionTable;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.PublishedCatalog;
-import org.carrel.peer.membership.Gateways;
 import org.carrel.server.RunningNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,7 +125,7 @@ public final class ScalingLoop implements ScalingPeer, AutoCloseable {
 
     /// Returns whether a gateway of higher rank has agreed to coordinate.
     private boolean delegate() throws InterruptedException {
-        for (NodeName gateway : Gateways.rank("api-scaling", "", gateways.reachable())) {
+        for (NodeName gateway : ClusterJob.of("api-scaling", "").rank(gateways.reachable())) {
             if (gateway.equals(gateways.local())) break;
             try {
                 if (peer(gateway).coordinate()) return true;
@@ -149,8 +149,7 @@ public final class ScalingLoop implements ScalingPeer, AutoCloseable {
                     .toList();
         }
         // A member that has not reported its roles yet may be a gateway with calls in flight.
-        boolean knowsAllGateways = node.cluster().views.current().others().values().stream()
-                .allMatch(it -> it.hint().isPresent() || it.state() == OtherNode.State.UNREACHABLE);
+        boolean knowsAllGateways = gateways.knowsAllRoles();
         coordinator.round(
                 liveApis(),
                 reports,

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.cluster.Nodes;
+import org.carrel.cluster.claim.Gateways;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.service.BuildNodes;
-import org.carrel.peer.membership.Gateways;
 
 /// Implements [RunCluster] with this node's connections to its peers.
 record ConnectedCluster(Gateways membership, Nodes nodes, BuildNodes buildNodes, ArchiveStore archives)

@@ -9,6 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.ConditionTimer;
+import org.carrel.cluster.claim.Claimant;
+import org.carrel.cluster.claim.ClusterJob;
+import org.carrel.cluster.claim.JobClaim;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
@@ -16,7 +20,6 @@ import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunHistory;
 import org.carrel.feature.publishing.runs.RunListener;
 import org.carrel.feature.publishing.runs.RunResult;
-import org.carrel.peer.membership.Gateways;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,8 @@ final class RunCoordinator {
     private final Schedules schedules;
     private final RunCluster cluster;
     private final RunListener listener;
+    private final ClusterJob clusterJob;
+    private final Claimant claimant;
     private final ConditionTimer waiting;
     private final ConditionTimer notResponding;
     /// The reasons of the nodes that have refused the followed run.
@@ -57,6 +62,9 @@ final class RunCoordinator {
         this.schedules = schedules;
         this.cluster = cluster;
         this.listener = listener;
+        // A gateway that still responds may have been downgraded, so its claim expires too.
+        clusterJob = ClusterJob.of("run", guid).withTurns(TURN).withTimeout(maxDuration());
+        claimant = new Claimant(clusterJob, cluster.local(), time);
         waiting = new ConditionTimer(time);
         notResponding = new ConditionTimer(time);
     }
@@ -86,8 +94,8 @@ final class RunCoordinator {
     private void claimIfDue(PublishedApp app, RunHistory history) {
         Optional<Instant> due = schedules.due(app);
         try {
-            if (due.isEmpty()) waiting.reset();
-            else if (waiting.hasLasted(history, turn()))
+            if (due.isEmpty()) claimant.reset();
+            else if (claimant.isMyTurn(cluster.gateways(), Optional.empty(), history))
                 schedules.claim(app, due.get(), Optional.empty(), cluster.local());
         } catch (IOException unsaved) {
             if (!due.equals(unclaimed))
@@ -96,15 +104,10 @@ final class RunCoordinator {
         }
     }
 
-    /// A gateway that still responds may have been downgraded, so its claim expires too.
     private void takeOverIfAbandoned(Run run) throws IOException {
-        boolean responds = cluster.gateways().contains(run.claim().gateway());
-        if (waiting.hasLasted(List.of(run, responds), responds ? maxDuration().plus(turn()) : turn()))
+        JobClaim claim = JobClaim.heldBy(run.claim().gateway());
+        if (claimant.isMyTurn(cluster.gateways(), Optional.of(claim), run))
             update(run, run.claim().takenOverBy(cluster.local()));
-    }
-
-    private Duration turn() {
-        return TURN.multipliedBy(Gateways.rank("run", guid, cluster.gateways()).indexOf(cluster.local()));
     }
 
     /// The node enforces the time limit. This longer limit covers a node that fails to do so.
@@ -141,7 +144,7 @@ final class RunCoordinator {
     }
 
     private void place(PublishedApp app, Run run) throws IOException, InterruptedException {
-        List<NodeName> candidates = Gateways.rank("run", guid, cluster.builders()).stream()
+        List<NodeName> candidates = clusterJob.rank(cluster.builders()).stream()
                 .filter(node -> !refusals.containsKey(node))
                 .toList();
         Optional<NodeName> chosen = choose(candidates, jobId(run));

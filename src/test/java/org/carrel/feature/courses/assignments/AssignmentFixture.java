@@ -88,7 +88,10 @@ public final class AssignmentFixture implements CourseRosters {
                                 resources.store(),
                                 jobs,
                                 resources.node(),
-                                node -> node.equals(resources.node()) || !unreachable.contains(node.value()),
+                                () -> Stream.of("n1", "n2")
+                                        .map(NodeName::new)
+                                        .filter(it -> it.equals(resources.node()) || !unreachable.contains(it.value()))
+                                        .toList(),
                                 thread)
                         .startDueJobs();
             }

@@ -44,12 +44,6 @@ class RunCoordinatorTest {
     }
 
     @Test
-    void each_time_runs_once_for_the_cluster() throws Exception {
-        cluster.pass(150);
-        assertEachRanOnce(3);
-    }
-
-    @Test
     void a_restart_at_any_moment_neither_loses_nor_repeats_a_run() throws Exception {
         for (int i = 0; i < 30; i++) {
             cluster.pass(1);

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.base.archive.ArchiveStore;
+import org.carrel.cluster.claim.ClusterJob;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.runs.Run;
@@ -22,7 +23,6 @@ import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.feature.publishing.service.PublishedAppStore;
-import org.carrel.peer.membership.Gateways;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
@@ -52,7 +52,9 @@ public final class ScheduleFixture {
         List<NodeName> names = IntStream.rangeClosed(1, count)
                 .mapToObj(it -> new NodeName("n" + it))
                 .toList();
-        machines = Gateways.rank("run", GUID, names).stream().map(Machine::new).toList();
+        machines = ClusterJob.of("run", GUID).rank(names).stream()
+                .map(Machine::new)
+                .toList();
     }
 
     public List<Route> routes() {

@@ -1,18 +1,13 @@
-package org.carrel.peer.membership;
+package org.carrel.cluster.claim;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.domain.placement.StableHash;
 
-/// Chooses one of the responding gateways for a job that should run only once in the cluster.
-///
-/// There is no election. Gateways that have the same view of the cluster make the same choice, but each side of a
-/// partition makes its own. A job must therefore tolerate running twice.
+/// The gateways that respond to this node, which are the candidates for a [ClusterJob].
 /// @param isGateway whether the local node has the gateway role
 public record Gateways(NodeName local, BooleanSupplier isGateway, Views views) {
     /// Returns the responding gateways, including the local node if it is a gateway.
@@ -30,12 +25,14 @@ public record Gateways(NodeName local, BooleanSupplier isGateway, Views views) {
                 && node.hint().filter(hint -> hint.roles().contains("gateway")).isPresent();
     }
 
-    /// Sorts the gateways for one job. The first gateway does the job, and the next one takes over if it fails.
-    /// @param kind the kind of job, such as `lookup`
-    /// @param id distinguishes jobs of one kind, which spreads them over the gateways
-    public static List<NodeName> rank(String kind, String id, List<NodeName> gateways) {
-        return gateways.stream()
-                .sorted(Comparator.comparingLong(gateway -> StableHash.of(List.of(kind, id, gateway.value()))))
-                .toList();
+    /// Returns whether every responding member has reported its roles. Until then, [#reachable] may lack a gateway.
+    public boolean knowsAllRoles() {
+        return views.current().others().values().stream()
+                .allMatch(it -> it.hint().isPresent() || it.state() == OtherNode.State.UNREACHABLE);
+    }
+
+    /// Like [#knowsAllRoles], but the members from before this node's restart must also have appeared.
+    public boolean knowsAllMembers() {
+        return views.current().absent().isEmpty() && knowsAllRoles();
     }
 }

@@ -1,4 +1,4 @@
-package org.carrel.feature.publishing.schedules;
+package org.carrel.base;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -7,25 +7,29 @@ import java.util.Optional;
 
 /// Measures for how long this process has observed one condition. Timeouts that use it never compare the clocks of two
 /// machines.
-final class ConditionTimer {
+public final class ConditionTimer {
     private final InstantSource time;
     private Optional<Object> observed = Optional.empty();
     private Instant since = Instant.EPOCH;
 
-    ConditionTimer(InstantSource time) {
+    public ConditionTimer(InstantSource time) {
         this.time = time;
     }
 
     /// @param condition restarts the timer unless it equals the condition of the previous call
-    boolean hasLasted(Object condition, Duration duration) {
+    public Duration elapsed(Object condition) {
         if (!observed.equals(Optional.of(condition))) {
             observed = Optional.of(condition);
             since = time.instant();
         }
-        return !time.instant().isBefore(since.plus(duration));
+        return Duration.between(since, time.instant());
     }
 
-    void reset() {
+    public boolean hasLasted(Object condition, Duration duration) {
+        return elapsed(condition).compareTo(duration) >= 0;
+    }
+
+    public void reset() {
         observed = Optional.empty();
     }
 }
