@@ -14,6 +14,11 @@ public interface Peers {
     /// @param listener must not block
     default void onChange(Runnable listener) {}
 
+    /// Returns whether `peerAddresses` may wait for a DNS lookup.
+    default boolean mayBlock() {
+        return true;
+    }
+
     /// Returns peers whose addresses are computed from these addresses, and that report the same changes.
     default Peers map(UnaryOperator<List<? extends SocketAddress>> mapper) {
         Peers source = this;
@@ -26,6 +31,11 @@ public interface Peers {
             @Override
             public void onChange(Runnable listener) {
                 source.onChange(listener);
+            }
+
+            @Override
+            public boolean mayBlock() {
+                return source.mayBlock();
             }
         };
     }

@@ -26,6 +26,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.file.FileTimeoutException;
 import org.carrel.base.file.FileTimeouts;
@@ -78,7 +80,9 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     private final ConcurrentHashMap<AppId, CachedCheck> checkCache = new ConcurrentHashMap<>();
     private final FileTimeouts files = new FileTimeouts();
     private final FileWatch fileWatch = new FileWatch(this::selectFiles);
-    private final Thread watcher;
+    private final Loop watcher = Loop.of("catalogue", POLL_INTERVAL, this::poll).onPlatformThread();
+    /// The first poll always reloads, so that changes made since the initial load are not missed.
+    private String lastFingerprint = "";
     private final RewrittenFiles rewritten;
 
     /// The apps that are no longer offered, although the missing end of the settings file still defines them.
@@ -146,7 +150,6 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
                     configuration.path(), configuration.startupFile().orElse(content), "", findings.endsWithinLine());
         }
         this.state = withDirectory(settings, Map.of(), Optional.empty(), new SettingsReport.Collector());
-        this.watcher = Thread.ofPlatform().daemon().name("catalogue").unstarted(this::watch);
     }
 
     /// Creates the catalog and starts watching the files.
@@ -163,7 +166,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             InstantSource time,
             Audit audit) {
         LiveAppCatalog catalog = new LiveAppCatalog(configuration, settings, problemCheck, groups, time, audit);
-        catalog.watcher.start();
+        catalog.watcher.startAfter(Trigger.event(catalog::awaitChange));
         return catalog;
     }
 
@@ -247,7 +250,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     /// @return the errors and warnings about the files
     public SettingsReport reload() throws InterruptedException {
         CompletableFuture<SettingsReport> answer = new CompletableFuture<>();
-        if (!watcher.isAlive() || !reloadRequests.offer(answer))
+        if (watcher.isClosed() || !reloadRequests.offer(answer))
             throw new IllegalStateException("the app catalog is closed or busy");
         fileWatch.wake();
         try {
@@ -299,30 +302,23 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public void close() {
-        watcher.interrupt();
+        watcher.stop();
         fileWatch.close();
     }
 
-    private void watch() {
-        // The first poll always reloads, so that changes made since the initial load are not missed.
-        String seen = "";
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                seen = check(seen);
-            } catch (InterruptedException closed) {
-                return;
-            } catch (RuntimeException bug) {
-                log.error("could not reload settings; keeping the current apps", bug);
-                fileWatch.resumePolling();
-            }
-        }
+    private Trigger poll() throws InterruptedException {
+        lastFingerprint = check(lastFingerprint);
+        return Trigger.event(this::awaitChange);
     }
 
-    /// Waits for a possible change or a reload request, and then reloads if necessary.
-    /// @return the fingerprint of the files that were last read
-    private String check(String seen) throws InterruptedException {
+    private void awaitChange() throws InterruptedException {
         if (rewritten.isWaiting()) fileWatch.resumePolling();
         if (reloadRequests.isEmpty()) fileWatch.awaitPoll(POLL_INTERVAL);
+    }
+
+    /// Reloads if the files have changed, or if a reload was requested.
+    /// @return the fingerprint of the files that were last read
+    private String check(String seen) throws InterruptedException {
         CompletableFuture<SettingsReport> request = reloadRequests.poll();
         String now = fingerprint();
         if (request == null && now.equals(seen) && !rewritten.needsReload()) return seen;

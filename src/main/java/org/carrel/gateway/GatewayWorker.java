@@ -2,6 +2,7 @@ package org.carrel.gateway;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.LoopGuard;
 import org.carrel.gateway.http2.ResponseHeaderEncoder;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class GatewayWorker {
     final ReverseProxy proxy;
     final ResponseHeaderEncoder answerFields;
     private final GatewayContext parts;
+    private final LoopGuard guard = new LoopGuard("gateway-timeouts");
     private long checked = System.nanoTime();
     private long checkedVersion;
     private long checkedIdentities;
@@ -37,6 +39,7 @@ final class GatewayWorker {
     void start() {
         // Netty wakes an event loop every second unless the loop has a scheduled task to wait for.
         loop.executor.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.HOURS);
+        loop.executor.terminationFuture().addListener(_ -> guard.close());
     }
 
     private void onFirstClient() {
@@ -48,7 +51,7 @@ final class GatewayWorker {
     private void startTicking() {
         if (ticks != null) return;
         long millis = parts.limits.timeouts().precision().toMillis();
-        ticks = loop.executor.scheduleAtFixedRate(this::tick, millis, millis, TimeUnit.MILLISECONDS);
+        ticks = loop.executor.scheduleAtFixedRate(() -> guard.run(this::tick), millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /// Schedules the next check for sign-outs. The checks repeat as long as there are connections.
@@ -61,7 +64,7 @@ final class GatewayWorker {
     private void checkForSignOuts() {
         watching = false;
         if (!clients.isEmpty()) watchForSignOuts();
-        if (parts.identities.version() != checkedIdentities) tick();
+        if (parts.identities.version() != checkedIdentities) guard.run(this::tick);
     }
 
     private void tick() {

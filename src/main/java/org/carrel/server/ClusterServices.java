@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -201,10 +199,6 @@ public final class ClusterServices implements AutoCloseable {
             legacy.add(new LegacyRevokedNodes(store, trust.revokedNodes().attachTo(store), trust.revokedNodes()));
             PeerCalls calls = closer.add(new PeerCalls(trust));
             ClusterViews clusterViews = closer.add(new ClusterViews(agent));
-            ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("door-lookout").factory());
-            // Closing the executor normally would wait for a pending DNS lookup.
-            closer.add(scheduler::shutdownNow);
             KnownPeers knownPeers = new KnownPeers(
                     settings.cluster().web().peerUrls(),
                     Stream.concat(settings.cluster().peers().stream(), issuers(trust).stream())
@@ -215,8 +209,8 @@ public final class ClusterServices implements AutoCloseable {
             // The node's roles determine which peers it polls.
             trust.onRenewal(knownPeers::notifyListeners);
             Peers asGateway = knownPeers.map(all -> isGateway(trust) ? all : List.of());
-            PeerSessionViews neighbours = closer.add(new PeerSessionViews(
-                    trust.node(), clusterViews, scheduler, asGateway, calls, node.users.statuses, node.time));
+            PeerSessionViews neighbours = closer.add(
+                    new PeerSessionViews(trust.node(), clusterViews, asGateway, calls, node.users.statuses, node.time));
             NodeServer server = closer.add(new NodeServer(new NodeServer.Parts(
                     trust, me, localNode, agent, agent, store, legacy, node.users.auth.codes(), protocol)));
             trust.setRenewal(new RemoteCertificateRenewal(calls, knownPeers::peerAddresses));
@@ -228,10 +222,9 @@ public final class ClusterServices implements AutoCloseable {
             PeerServer peerServer = closer.add(new PeerServer(
                     address(settings), PeerServerLimits.DEFAULT, trust, agent, agent, server, joins, descriptor));
             store.joinCluster(() -> isGateway(trust));
-            StoreReplication records =
-                    closer.add(new StoreReplication(trust.node(), scheduler, knownPeers, calls, store));
-            LegacyReplication legacyRecords = closer.add(
-                    new LegacyReplication(scheduler, records.legacyPeers(), calls, trust::roles, legacy, protocol));
+            StoreReplication records = closer.add(new StoreReplication(trust.node(), knownPeers, calls, store));
+            LegacyReplication legacyRecords =
+                    closer.add(new LegacyReplication(records.legacyPeers(), calls, trust::roles, legacy, protocol));
             Optional<PeerWebSocketEndpoint> webPeerServer =
                     settings.cluster().web().acceptsPeers()
                             ? Optional.of(closer.add(new PeerWebSocketEndpoint(peerServer)))

@@ -20,7 +20,8 @@ import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.UsersFileContent.Entry;
 import org.carrel.auth.file.UsersFileContent.Fault;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.file.TextFile;
 import org.carrel.base.file.watch.FileWatch;
 import org.carrel.cluster.FileUsers;
@@ -37,7 +38,8 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
     public static final int MAX_BYTES = 32 << 20;
 
     private final Path file;
-    private final Thread watcher;
+    private final FileWatch watch;
+    private final Loop watcher = Loop.of("users-file", POLL_INTERVAL, this::poll);
     private final MissingLines missing;
     private volatile UsersFileContent lines = new UsersFileContent(Map.of(), List.of());
     private volatile long version;
@@ -53,7 +55,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
         this.file = file;
         this.last = readFileVersion();
         this.lines = read();
-        this.watcher = Threads.unstarted("users-file", this::watch);
+        this.watch = new FileWatch(paths -> paths.addFile(file));
     }
 
     /// @throws IOException if the file does not exist or cannot be read
@@ -63,7 +65,7 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
 
     public static UsersFile open(Path file, InstantSource time) throws IOException {
         UsersFile usersFile = new UsersFile(file, time);
-        usersFile.watcher.start();
+        usersFile.watcher.startAfter(usersFile.nextPoll());
         return usersFile;
     }
 
@@ -167,18 +169,19 @@ public final class UsersFile implements UserDirectory, AutoCloseable {
 
     @Override
     public void close() {
-        watcher.interrupt();
+        watcher.stop();
+        watch.close();
     }
 
-    private void watch() throws InterruptedException {
-        try (FileWatch watch = new FileWatch(paths -> paths.addFile(file))) {
-            while (true) {
-                watch.awaitPoll(POLL_INTERVAL);
-                refresh();
-                // A failure, such as a lack of file descriptors, can end without a change to the file.
-                if (unreadable.isPresent() || missing.isWaiting()) watch.resumePolling();
-            }
-        }
+    private Trigger poll() {
+        refresh();
+        // A failure, such as a lack of file descriptors, can end without a change to the file.
+        if (unreadable.isPresent() || missing.isWaiting()) watch.resumePolling();
+        return nextPoll();
+    }
+
+    private Trigger nextPoll() {
+        return Trigger.event(() -> watch.awaitPoll(POLL_INTERVAL));
     }
 
     private FileVersion readFileVersion() throws IOException {

@@ -15,11 +15,10 @@ import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Periodically checks the status of users at their identity providers. Each provider has its own thread, so that a
 /// slow provider does not delay the others.
@@ -32,11 +31,10 @@ public final class ProviderUserMonitor implements AlertSource, AutoCloseable {
             .per("provider")
             .clusterWide();
 
-    private static final Logger LOG = LoggerFactory.getLogger(ProviderUserMonitor.class);
     private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
 
     private final Map<ProviderId, ProviderUserChecks> checks;
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Loop> loops = new ArrayList<>();
 
     /// @param assignedUsers selects the users that this node currently has to check. Each user is assigned to one
     ///     gateway
@@ -49,21 +47,9 @@ public final class ProviderUserMonitor implements AlertSource, AutoCloseable {
         checks = new TreeMap<>();
         lookups.forEach(
                 (id, lookup) -> checks.put(id, new ProviderUserChecks(id, lookup, registry, enrolments, clock)));
-        checks.forEach(
-                (id, each) -> threads.add(Threads.start("users of " + id, () -> watch(id, each, assignedUsers))));
-    }
-
-    private static void watch(
-            ProviderId id, ProviderUserChecks checks, Supplier<Predicate<RegisteredUser>> assignedUsers)
-            throws InterruptedException {
-        while (true) {
-            Thread.sleep(POLL_INTERVAL);
-            try {
-                checks.checkDueUsers(assignedUsers.get());
-            } catch (IOException | RuntimeException failed) {
-                LOG.error("could not look up users provider={}", id, failed);
-            }
-        }
+        checks.forEach((id, each) ->
+                loops.add(Loop.every("users of " + id, POLL_INTERVAL, () -> each.checkDueUsers(assignedUsers.get()))
+                        .startAfter(Trigger.after(POLL_INTERVAL))));
     }
 
     /// Checks a user immediately, for callers that need a fresh response.
@@ -85,6 +71,6 @@ public final class ProviderUserMonitor implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        threads.forEach(Thread::interrupt);
+        loops.forEach(Loop::stop);
     }
 }

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.json.Json;
 import org.carrel.domain.Excerpts;
 import org.slf4j.Logger;
@@ -30,19 +31,19 @@ public final class AuditLog implements Audit, AutoCloseable {
     private static final int BATCH = 256;
     private static final String WAKE_UP = "";
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final InstantSource time;
     private final RotatingAuditFile file;
     private final BlockingQueue<String> queue = new ArrayBlockingQueue<>(MAX_QUEUED);
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
-    private final Thread writer;
+    private final Loop writer = Loop.of("audit", RETRY_DELAY, this::writeBatch);
     private volatile boolean closing;
 
     private AuditLog(RotatingAuditFile file, InstantSource time) {
         this.file = file;
         this.time = time;
-        this.writer = Threads.unstarted("audit", this::run);
     }
 
     /// @param directory the log directory, which is created with owner-only permissions if it is missing
@@ -84,21 +85,17 @@ public final class AuditLog implements Audit, AutoCloseable {
         // Wake the writer with a marker. An interrupt would close the file channel before the remaining entries are
         // written.
         queue.offer(WAKE_UP);
-        Threads.join(writer, CLOSE_TIMEOUT);
+        writer.finish(CLOSE_TIMEOUT);
         file.close();
     }
 
-    private void run() throws InterruptedException {
-        List<String> batch = new ArrayList<>();
-        while (!closing || !queue.isEmpty()) {
-            String first = queue.take();
-            if (first.isEmpty()) continue;
-            batch.add(first);
-            queue.drainTo(batch, BATCH);
-            batch.remove(WAKE_UP);
-            write(batch);
-            batch.clear();
-        }
+    private Trigger writeBatch() throws InterruptedException {
+        if (closing && queue.isEmpty()) return Trigger.END;
+        List<String> batch = new ArrayList<>(List.of(queue.take()));
+        queue.drainTo(batch, BATCH);
+        batch.removeIf(WAKE_UP::equals);
+        if (!batch.isEmpty()) write(batch);
+        return Trigger.NOW;
     }
 
     private void write(List<String> batch) {

@@ -16,11 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
+import org.carrel.base.Loop;
 import org.carrel.base.RandomBytes;
-import org.carrel.base.Threads;
 import org.carrel.base.json.Json;
 import org.carrel.domain.machine.NodeId;
-import org.jspecify.annotations.Nullable;
 
 /// The records that all nodes of a cluster share. Each node keeps every record that it may read, both in memory and on
 /// disk.
@@ -49,8 +48,7 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
     private volatile BooleanSupplier isGateway = () -> true;
     private volatile Optional<Conflicts> conflicts = Optional.empty();
     private volatile boolean receiving;
-    private @Nullable Thread saver;
-    private boolean closed;
+    private final Loop saver = Loop.onDemand("store-saver", Duration.ZERO, this::retrySave);
 
     /// @param run an ID for this process, which must be unique across all nodes and restarts
     public ReplicatedStore(Disk disk, InstantSource clock, String run, Duration replicationTimeout) {
@@ -157,17 +155,13 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
         return saved;
     }
 
-    synchronized void saveLater() {
-        if (saver != null || closed) return;
-        saver = Threads.start("store-saver", () -> {
-            Thread.sleep(SAVE_RETRY);
-            if (startsSaving() && !save()) saveLater();
-        });
+    void saveLater() {
+        saver.request();
     }
 
-    private synchronized boolean startsSaving() {
-        saver = null;
-        return !closed;
+    private boolean retrySave() throws InterruptedException {
+        Thread.sleep(SAVE_RETRY);
+        return !saver.isClosed() && !save();
     }
 
     @Override
@@ -209,10 +203,7 @@ public final class ReplicatedStore implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        synchronized (this) {
-            closed = true;
-            if (saver != null) saver.interrupt();
-        }
+        saver.finish(Duration.ZERO);
         save();
     }
 }

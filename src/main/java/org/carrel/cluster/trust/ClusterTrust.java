@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.domain.machine.NodeId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ public final class ClusterTrust implements AutoCloseable {
     private final PeerRefusals refusals = new PeerRefusals();
     private final RevokedNodeList revokedNodes;
     private final List<Runnable> renewalListeners = new CopyOnWriteArrayList<>();
-    private final Thread renewer;
+    private final Loop renewer;
     private volatile NodeCredentials credentials;
     private final Optional<NodeCertificateIssuer> issuer;
     private volatile Renewal renewal = (_, _) -> {
@@ -96,7 +97,10 @@ public final class ClusterTrust implements AutoCloseable {
                         revokedNodes,
                         time))
                 : Optional.empty();
-        this.renewer = Threads.unstarted("certificate-renewal", this::renewalLoop);
+        this.renewer = Loop.of("certificate-renewal", CHECK_INTERVAL, () -> {
+            renewIfDue();
+            return nextCheck();
+        });
     }
 
     /// @param keyDirectory the directory of the `ClusterKey`
@@ -115,7 +119,7 @@ public final class ClusterTrust implements AutoCloseable {
             throws IOException {
         if (roles.isEmpty()) throw new IllegalArgumentException("a node must have at least one role");
         ClusterTrust trust = new ClusterTrust(key, identity, nodeDirectory, roles, time);
-        trust.renewer.start();
+        trust.renewer.startAfter(trust.nextCheck());
         return trust;
     }
 
@@ -237,15 +241,12 @@ public final class ClusterTrust implements AutoCloseable {
         return fresh;
     }
 
-    private void renewalLoop() throws InterruptedException {
-        while (true) {
-            Thread.sleep(credentials.roles().equals(roles) ? CHECK_INTERVAL : ROLE_CHANGE_CHECK_INTERVAL);
-            renewIfDue();
-        }
+    private Trigger nextCheck() {
+        return Trigger.cadence(credentials.roles().equals(roles) ? CHECK_INTERVAL : ROLE_CHANGE_CHECK_INTERVAL);
     }
 
     @Override
     public void close() {
-        renewer.interrupt();
+        renewer.stop();
     }
 }

@@ -2,27 +2,22 @@ package org.carrel.feature.alerts;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.carrel.base.AlertSource;
-import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.mail.Mail;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.server.Feature;
 import org.carrel.server.NodeContext;
-import org.carrel.server.RunningNode;
 import org.carrel.server.health.NodeAlerts;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Notifies administrators of alerts and of nodes that stop responding, and counts the alerts in a metric.
 public final class AlertsFeature implements Feature {
-    private static final Logger log = LoggerFactory.getLogger(AlertsFeature.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(15);
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(4);
     private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(1);
@@ -61,25 +56,17 @@ public final class AlertsFeature implements Feature {
                 node.closer.add(new OutageNotifier(me, running.cluster().views, channels, node.time));
             if (recipients.isEmpty()) notifier.withdraw(node.time.instant());
             else {
-                Thread thread = Threads.start("alerts", () -> watch(poller, notifier, running, node.time));
-                node.closer.add(thread::interrupt);
+                Loop loop = Loop.every(
+                        "alerts",
+                        POLL_INTERVAL,
+                        () -> notifier.update(
+                                poller.poll(POLL_TIMEOUT),
+                                running.cluster().views.current(),
+                                node.time.instant()));
+                node.closer.add(loop::stop);
+                loop.startAfter(Trigger.event(running.awaitSharedState()));
             }
         };
-    }
-
-    private static void watch(AlertPoller poller, AlertNotifier notifier, RunningNode running, InstantSource time)
-            throws InterruptedException {
-        running.awaitSharedState().run();
-        Cadence cadence = new Cadence();
-        while (true) {
-            try {
-                notifier.update(
-                        poller.poll(POLL_TIMEOUT), running.cluster().views.current(), time.instant());
-            } catch (IOException | RuntimeException failed) {
-                log.warn("could not process the alerts", failed);
-            }
-            cadence.sleep(POLL_INTERVAL);
-        }
     }
 
     private static Map<Map<String, String>, Long> count(AlertPoller poller) {

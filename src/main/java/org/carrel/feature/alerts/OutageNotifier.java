@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ final class OutageNotifier implements AutoCloseable {
     private final List<Channel> channels;
     private final InstantSource time;
     private final Duration interval;
-    private final Thread thread;
+    private final Loop loop;
     private volatile long checkCount;
 
     OutageNotifier(NodeName me, Views views, List<Channel> channels, InstantSource time) {
@@ -35,16 +36,14 @@ final class OutageNotifier implements AutoCloseable {
         this.channels = List.copyOf(channels);
         this.time = time;
         this.interval = interval;
-        this.thread = Threads.start("notifier", this::watch);
+        this.loop = Loop.of("notifier", interval, this::check).start();
     }
 
-    private void watch() throws InterruptedException {
-        while (true) {
-            for (NodeOutageDetector.Event event : detector.check(views.current(), time.instant()))
-                for (Channel channel : channels) send(channel, Notification.of(event));
-            checkCount++;
-            Thread.sleep(interval);
-        }
+    private Trigger check() throws InterruptedException {
+        for (NodeOutageDetector.Event event : detector.check(views.current(), time.instant()))
+            for (Channel channel : channels) send(channel, Notification.of(event));
+        checkCount++;
+        return Trigger.cadence(interval);
     }
 
     private void send(Channel channel, Notification notification) throws InterruptedException {
@@ -71,6 +70,6 @@ final class OutageNotifier implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
     }
 }

@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.domain.session.SessionId;
 import org.carrel.feature.kubernetes.client.ApiServer;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
@@ -30,7 +31,8 @@ final class PodWatch implements AutoCloseable {
     private final NamespaceApi api;
     private final String selector;
     private final PollIntervals intervals;
-    private final Thread thread;
+    private final Loop loop;
+    private int failures;
     // This object's lock guards the two maps, so that each tracked pod receives its states in order.
     private final Map<SessionId, PodState> pods = new HashMap<>();
     private final Map<SessionId, TrackedPod> tracked = new HashMap<>();
@@ -41,7 +43,8 @@ final class PodWatch implements AutoCloseable {
         this.api = api;
         this.intervals = intervals;
         selector = PodNames.NODE_LABEL + "=" + node;
-        thread = Threads.start("kubernetes-watch", this::run);
+        loop = Loop.of("kubernetes-watch", intervals.backoff(FAILURES_BEFORE_ALERT), this::watch)
+                .start();
     }
 
     synchronized TrackedPod track(SessionId id) {
@@ -81,21 +84,18 @@ final class PodWatch implements AutoCloseable {
         return problem;
     }
 
-    private void run() throws InterruptedException {
-        int failures = 0;
-        while (true) {
-            try (Subscription subscription = new Subscription(list())) {
-                failures = 0;
-                problem = Optional.empty();
-                subscription.awaitEnd();
-            } catch (IOException | RuntimeException e) {
-                if (Thread.interrupted()) throw new InterruptedException();
-                if (failures++ == 0)
-                    log.warn("could not watch pods namespace={} cause={}", api.namespace(), e.getMessage());
-                if (failures >= FAILURES_BEFORE_ALERT) problem = Optional.of(String.valueOf(e.getMessage()));
-            }
-            Thread.sleep(intervals.backoff(Math.min(failures, FAILURES_BEFORE_ALERT)));
+    private Trigger watch() throws InterruptedException {
+        try (Subscription subscription = new Subscription(list())) {
+            failures = 0;
+            problem = Optional.empty();
+            subscription.awaitEnd();
+        } catch (IOException | RuntimeException e) {
+            if (Thread.interrupted()) throw new InterruptedException();
+            if (failures++ == 0)
+                log.warn("could not watch pods namespace={} cause={}", api.namespace(), e.getMessage());
+            if (failures >= FAILURES_BEFORE_ALERT) problem = Optional.of(String.valueOf(e.getMessage()));
         }
+        return Trigger.pause(intervals.backoff(Math.min(failures, FAILURES_BEFORE_ALERT)));
     }
 
     /// @return the resource version of the list
@@ -128,7 +128,7 @@ final class PodWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
         List<TrackedPod> all;
         synchronized (this) {
             all = List.copyOf(tracked.values());

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
+import org.carrel.base.Trigger;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination.Cause;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// requests that they call for. That thread sleeps while the pod runs.
 final class TrackedPod {
     private static final Logger log = LoggerFactory.getLogger(TrackedPod.class);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     /// An API server that has just restarted refuses requests until it has loaded the Roles.
     private static final int MAX_REFUSALS = 3;
 
@@ -37,7 +39,9 @@ final class TrackedPod {
     private final AtomicReference<@Nullable PodState> state = new AtomicReference<>();
     private volatile boolean needsLookup;
     private volatile boolean isOutputSaved;
-    private volatile Optional<Thread> thread = Optional.empty();
+    private final Loop loop = Loop.of("kubernetes-pod", RETRY_DELAY, this::follow);
+    private Optional<PodCreation> unfinished = Optional.empty();
+    private int polls;
 
     TrackedPod(NamespaceApi api, SessionId id, PollIntervals intervals) {
         this.api = api;
@@ -48,12 +52,8 @@ final class TrackedPod {
 
     /// @param unfinished the creation, if it has to be repeated
     void start(Optional<PodCreation> unfinished) {
-        thread = Optional.of(Threads.start("kubernetes-pod", () -> {
-            if (unfinished.isPresent()) finish(unfinished.get());
-            awaitEnd();
-            output.refresh(PodOutput.SAVED_LINES);
-            isOutputSaved = true;
-        }));
+        this.unfinished = unfinished;
+        loop.start();
     }
 
     void onState(PodState pod) {
@@ -88,10 +88,7 @@ final class TrackedPod {
     }
 
     void stop() {
-        thread.ifPresent(it -> {
-            it.interrupt();
-            Threads.join(it, STOP_TIMEOUT);
-        });
+        loop.close();
     }
 
     private void finish(PodCreation creation) throws InterruptedException {
@@ -108,18 +105,23 @@ final class TrackedPod {
         }
     }
 
-    private void awaitEnd() throws InterruptedException {
-        int attempt = 0;
-        while (true) {
-            if (needsLookup) lookUp();
-            if (end.get() != null) return;
-            if (!needsLookup && !needsEvents()) {
-                changes.acquire();
-                attempt = 0;
-            } else if (!changes.tryAcquire(intervals.backoff(attempt++).toMillis(), TimeUnit.MILLISECONDS)
-                    && needsEvents()) output.refreshEvents();
-            changes.drainPermits();
-        }
+    private Trigger follow() throws InterruptedException {
+        if (unfinished.isPresent()) finish(unfinished.get());
+        unfinished = Optional.empty();
+        if (needsLookup) lookUp();
+        if (end.get() == null) return Trigger.event(this::awaitChange);
+        output.refresh(PodOutput.SAVED_LINES);
+        isOutputSaved = true;
+        return Trigger.END;
+    }
+
+    private void awaitChange() throws InterruptedException {
+        if (!needsLookup && !needsEvents()) {
+            changes.acquire();
+            polls = 0;
+        } else if (!changes.tryAcquire(intervals.backoff(polls++).toMillis(), TimeUnit.MILLISECONDS) && needsEvents())
+            output.refreshEvents();
+        changes.drainPermits();
     }
 
     private boolean needsEvents() {

@@ -9,8 +9,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.Views;
@@ -34,7 +33,7 @@ final class LoadRecorder implements LoadSource, AutoCloseable {
     private final HostCpuSampler cpu = new HostCpuSampler();
     private final FileTimeouts fileTimeouts = new FileTimeouts();
     private final Map<Metric, Long> freeBytes = new ConcurrentHashMap<>();
-    private final Thread thread = Threads.unstarted("load-history", this::run);
+    private final Loop loop = Loop.every("load-history", SAMPLE_INTERVAL, this::sample);
     private @Nullable Instant previousSample;
     private volatile boolean hasLoggedFailure;
 
@@ -49,15 +48,7 @@ final class LoadRecorder implements LoadSource, AutoCloseable {
     }
 
     void start() {
-        thread.start();
-    }
-
-    private void run() throws InterruptedException {
-        Cadence cadence = new Cadence();
-        while (true) {
-            sample();
-            cadence.sleep(SAMPLE_INTERVAL);
-        }
+        loop.start();
     }
 
     void sample() throws InterruptedException {
@@ -122,8 +113,7 @@ final class LoadRecorder implements LoadSource, AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-        if (thread.isAlive()) Threads.join(thread, CLOSE_TIMEOUT);
+        loop.close(CLOSE_TIMEOUT);
         save();
     }
 }

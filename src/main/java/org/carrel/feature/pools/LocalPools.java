@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
+import org.carrel.base.Loop;
 import org.carrel.base.RandomBytes;
-import org.carrel.base.Threads;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.domain.user.UserId;
@@ -64,7 +64,7 @@ public final class LocalPools implements Pools, AutoCloseable {
     private final CompletableFuture<ManagedPools> opened = new CompletableFuture<>();
     /// The reason why the last attempt to open the pools failed.
     private volatile Optional<String> failure = Optional.empty();
-    private final Thread opening;
+    private final Loop opening = Loop.onDemand("pools-open", RETRY_DELAY, this::open);
 
     /// @param managed the pools that this node may manage
     /// @param directory the node's private state directory
@@ -83,7 +83,7 @@ public final class LocalPools implements Pools, AutoCloseable {
         this.runs = runs;
         this.time = time;
         this.key = key;
-        this.opening = Threads.start("pools-open", this::open);
+        opening.request();
     }
 
     /// @param directory the node's private state directory
@@ -129,20 +129,19 @@ public final class LocalPools implements Pools, AutoCloseable {
         return seed;
     }
 
-    private void open() throws InterruptedException {
-        while (!opened.isDone()) {
-            try {
-                ManagedPools pools = new ManagedPools(sites(), key, poolOverrides, runs, time).start();
-                if (!opened.complete(pools)) pools.close();
-            } catch (IOException | RuntimeException failed) {
-                failure = Optional.of(String.valueOf(failed.getMessage()));
-                log.error(
-                        "could not start managing pools (Carrel will try again) retry_delay={} cause=\"{}\"",
-                        RETRY_DELAY,
-                        failed.getMessage());
-                Thread.sleep(RETRY_DELAY);
-            }
+    /// @return whether another attempt is necessary
+    private boolean open() throws InterruptedException {
+        try {
+            ManagedPools pools = new ManagedPools(sites(), key, poolOverrides, runs, time).start();
+            if (!opened.complete(pools)) pools.close();
+        } catch (IOException | RuntimeException failed) {
+            failure = Optional.of(String.valueOf(failed.getMessage()));
+            log.error(
+                    "could not start managing pools (Carrel will try again) retry_delay={} cause=\"{}\"",
+                    RETRY_DELAY,
+                    failed.getMessage());
         }
+        return !opened.isDone();
     }
 
     private List<ManagedPools.PoolDefinition> sites() throws IOException {
@@ -211,7 +210,7 @@ public final class LocalPools implements Pools, AutoCloseable {
 
     @Override
     public void close() {
-        opening.interrupt();
+        opening.stop();
         if (!opened.cancel(false) && !opened.isCompletedExceptionally())
             opened.join().close();
     }

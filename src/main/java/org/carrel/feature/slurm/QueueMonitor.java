@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
+import org.carrel.base.Loop;
 import org.carrel.base.RandomBytes;
+import org.carrel.base.Trigger;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// With `PrivateData=jobs`, other accounts' jobs are simply absent from the list. A missing job is therefore looked up
 /// with its owner's account, in one call for all of that owner's jobs.
-final class QueueMonitor implements AlertSource {
+final class QueueMonitor implements AlertSource, AutoCloseable {
     private static final AlertType LIST_FAILED = AlertType.error(
                     "slurm.list-failed",
                     "Carrel could not list Slurm jobs: {cause}",
@@ -50,7 +50,7 @@ final class QueueMonitor implements AlertSource {
     private final Map<SessionId, TrackedJob> jobs = new ConcurrentHashMap<>();
     /// The sessions that were removed since the last successful list was requested, which may still show them.
     private final Set<SessionId> removed = ConcurrentHashMap.newKeySet();
-    private final Semaphore wakeUps = new Semaphore(0);
+    private final Loop loop;
     /// The owners of the unfinished jobs in the last list, or empty before the first list.
     private volatile Optional<Map<SessionId, UserId>> listed = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
@@ -61,6 +61,10 @@ final class QueueMonitor implements AlertSource {
         this.names = names;
         this.runner = runner;
         this.time = time;
+        this.loop = Loop.of("slurm-poll", settings.pollInterval(), () -> {
+            pollIfDue();
+            return Trigger.after(Duration.between(time.instant(), nextPoll()).plusMillis(1));
+        });
     }
 
     void add(TrackedJob job) {
@@ -91,15 +95,16 @@ final class QueueMonitor implements AlertSource {
 
     /// Recomputes the time of the next poll after a job has changed.
     void wakeUp() {
-        wakeUps.release();
+        loop.request();
     }
 
-    void run() throws InterruptedException {
-        while (true) {
-            pollIfDue();
-            long millis = Duration.between(time.instant(), nextPoll()).toMillis() + 1;
-            if (wakeUps.tryAcquire(millis, TimeUnit.MILLISECONDS)) wakeUps.drainPermits();
-        }
+    void start() {
+        loop.start();
+    }
+
+    @Override
+    public void close() {
+        loop.close();
     }
 
     private Instant nextPoll() {

@@ -11,7 +11,6 @@ import java.util.Set;
 import org.carrel.base.Alert;
 import org.carrel.base.Digests;
 import org.carrel.base.RandomBytes;
-import org.carrel.base.Threads;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
@@ -39,7 +38,6 @@ final class SlurmEngine implements Engine, EngineChoices {
     private final InstantSource time;
     private final PolicyCache policies;
     private final QueueMonitor monitor;
-    private final Thread polling;
     private final String directorySecret = RandomBytes.hex(16);
 
     SlurmEngine(SlurmSettings settings, JobNames names, SlurmRunner runner, InstantSource time) {
@@ -49,7 +47,7 @@ final class SlurmEngine implements Engine, EngineChoices {
         this.time = time;
         this.policies = new PolicyCache(runner, time);
         this.monitor = new QueueMonitor(settings, names, runner, time);
-        this.polling = Threads.start("slurm-poll", monitor::run);
+        monitor.start();
     }
 
     @Override
@@ -201,8 +199,7 @@ final class SlurmEngine implements Engine, EngineChoices {
 
     @Override
     public void close() {
-        polling.interrupt();
         policies.close();
-        Threads.join(polling, Duration.ofSeconds(5));
+        monitor.close();
     }
 }

@@ -10,9 +10,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.api.UsageReports;
 import org.carrel.feature.usage.model.MachinePeriods.FinishedRun;
@@ -43,8 +42,9 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     private final LedgerStore central;
     private final Duration retention;
     private final InstantSource time;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private Optional<Thread> thread = Optional.empty();
+    private volatile boolean isClosing;
+    private final Loop loop =
+            Loop.of("central-ledger", COPY_INTERVAL, this::runRound).onPlatformThread();
     private volatile Optional<String> problem = Optional.empty();
     private volatile long backlog;
     private Instant lastPurge = Instant.MIN;
@@ -60,7 +60,7 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
     /// @param retention how long a usage period is kept after it ends
     public static CentralLedger open(LedgerStore local, LedgerStore central, Duration retention, InstantSource time) {
         CentralLedger ledger = new CentralLedger(local, central, retention, time);
-        ledger.thread = Optional.of(Threads.startDaemon("central-ledger", ledger::run));
+        ledger.loop.startAfter(Trigger.after(COPY_INTERVAL));
         return ledger;
     }
 
@@ -86,13 +86,16 @@ public final class CentralLedger implements UsageReports, AutoCloseable {
 
     @Override
     public void close() {
-        closing.countDown();
-        thread.ifPresent(running -> Threads.join(running, CLOSE_TIMEOUT));
+        isClosing = true;
+        loop.request();
+        loop.finish(CLOSE_TIMEOUT);
     }
 
-    private void run() throws InterruptedException {
-        while (!closing.await(COPY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) tryCopy();
-        tryCopy(); // Copy the final rows.
+    private Trigger runRound() {
+        // Only a copy that starts after `close` includes the final rows.
+        boolean isLast = isClosing;
+        tryCopy();
+        return isLast ? Trigger.END : Trigger.cadence(COPY_INTERVAL);
     }
 
     /// @return whether all rows have been copied

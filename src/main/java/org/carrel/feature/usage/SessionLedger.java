@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.SessionChanges;
 import org.carrel.cluster.view.View;
@@ -57,8 +58,9 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
     private final SessionChanges changes = new SessionChanges();
 
     private Optional<Following> following = Optional.empty();
+    private View lastView = View.EMPTY;
 
-    private record Following(Feed<View> views, Thread thread) {}
+    private record Following(Feed<View> views, Loop loop) {}
 
     SessionLedger(LocalLedger localLedger, SessionUse use, SessionPeriods periods, Instant opened, InstantSource time) {
         this.localLedger = localLedger;
@@ -81,8 +83,9 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
         SessionLedger ledger = new SessionLedger(localLedger, use, periods, opened, time);
         Feed<View> feed = views.followSessions();
         // Use a platform thread, because the native database library would pin a virtual thread's carrier.
-        Thread thread = Threads.startDaemon("session-ledger", () -> ledger.follow(feed));
-        ledger.following = Optional.of(new Following(feed, thread));
+        Loop loop = Loop.of("session-ledger", MIN_FULL_SCAN_INTERVAL, () -> ledger.follow(feed))
+                .onPlatformThread();
+        ledger.following = Optional.of(new Following(feed, loop.start()));
         return ledger;
     }
 
@@ -110,21 +113,19 @@ public final class SessionLedger implements NodeLedger, AutoCloseable {
     public void close() {
         if (following.isEmpty()) return;
         following.get().views().close();
-        Threads.join(following.get().thread(), CLOSE_TIMEOUT);
+        following.get().loop().finish(CLOSE_TIMEOUT);
     }
 
-    private void follow(Feed<View> views) throws InterruptedException {
-        try {
-            View last = View.EMPTY;
-            while (!views.ended()) {
-                boolean isIdle = last.sessions().isEmpty();
-                last = views.next(isIdle ? WRITE_INTERVAL : POLL_INTERVAL).orElse(last);
-                update(last);
-            }
-        } finally {
+    private Trigger follow(Feed<View> views) throws InterruptedException {
+        if (views.ended()) {
             localLedger.put(currentPeriods());
             localLedger.flush();
+            return Trigger.END;
         }
+        boolean isIdle = lastView.sessions().isEmpty();
+        lastView = views.next(isIdle ? WRITE_INTERVAL : POLL_INTERVAL).orElse(lastView);
+        update(lastView);
+        return Trigger.NOW;
     }
 
     void update(View view) {

@@ -6,10 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.carrel.base.Loop;
+import org.carrel.base.Threads;
 import org.carrel.gateway.restart.HandoverMessage.Ask;
 import org.carrel.gateway.restart.HandoverMessage.Me;
 import org.carrel.gateway.restart.HandoverMessage.Place;
@@ -41,6 +42,7 @@ public final class ControlSocket implements AutoCloseable {
     private final Consumer<Successor> successors;
     private final int uid;
     private final Semaphore clientPermits = new Semaphore(MAX_CLIENTS);
+    private final Loop acceptor = Loop.continuous("control", this::accept).onPlatformThread();
     private final AtomicBoolean isHandoverInProgress = new AtomicBoolean();
 
     /// Provides duplicate descriptors of the listening sockets.
@@ -67,7 +69,7 @@ public final class ControlSocket implements AutoCloseable {
             throws IOException {
         PacketSocket socket = PacketSocket.listen(path);
         ControlSocket control = new ControlSocket(socket, path, identity, listeners, successors);
-        Thread.ofPlatform().daemon().name("control").start(control::accept);
+        control.acceptor.start();
         return control;
     }
 
@@ -75,21 +77,11 @@ public final class ControlSocket implements AutoCloseable {
         return (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
 
-    private void accept() {
-        try {
-            for (Optional<PacketSocket> next = socket.accept(); next.isPresent(); next = socket.accept()) {
-                PacketSocket client = next.get();
-                if (clientPermits.tryAcquire())
-                    Thread.ofPlatform().daemon().name("control asker").start(() -> serve(client));
-                else client.close();
-            }
-        } catch (IOException broken) {
-            log.error(
-                    "the control socket failed; upgrades without downtime are"
-                            + " unavailable until Carrel is restarted path={}",
-                    path,
-                    broken);
-        }
+    private void accept() throws IOException {
+        socket.accept().ifPresent(client -> {
+            if (clientPermits.tryAcquire()) Threads.startDaemon("control asker", () -> serve(client));
+            else client.close();
+        });
     }
 
     private void serve(PacketSocket client) {
@@ -178,6 +170,7 @@ public final class ControlSocket implements AutoCloseable {
     /// Closes the socket. The socket file is kept, and the next process replaces it.
     @Override
     public void close() {
+        acceptor.stop();
         socket.close();
     }
 }

@@ -7,7 +7,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.file.FileStamp;
 import org.carrel.base.file.watch.FileWatch;
 import org.carrel.cluster.trust.ServerKey;
@@ -30,7 +31,8 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
     private final Path key;
     private final InstantSource time;
     private final Duration pollInterval;
-    private final Thread watcher;
+    private final FileWatch watch;
+    private final Loop watcher;
     private volatile ServedKey inUse;
     private volatile @Nullable String reloadError;
     private List<Optional<FileStamp>> loadedStamps;
@@ -44,7 +46,11 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
         this.loadedStamps = stamps();
         this.lastStamps = loadedStamps;
         this.inUse = load();
-        this.watcher = Threads.unstarted("certificate", this::watch);
+        this.watch = new FileWatch(paths -> List.of(chain, key).forEach(paths::addFile));
+        this.watcher = Loop.of("certificate", pollInterval, () -> {
+            poll();
+            return nextPoll();
+        });
     }
 
     /// @throws UnusableException if the initial certificate cannot be loaded
@@ -55,7 +61,7 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
     static FileCertificate open(Path chain, Path key, InstantSource time, Duration pollInterval)
             throws UnusableException {
         FileCertificate certificate = new FileCertificate(chain, key, time, pollInterval);
-        certificate.watcher.start();
+        certificate.watcher.startAfter(certificate.nextPoll());
         return certificate;
     }
 
@@ -78,17 +84,10 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
                 : Optional.empty();
     }
 
-    private void watch() throws InterruptedException {
-        try (FileWatch watch = new FileWatch(paths -> List.of(chain, key).forEach(paths::addFile))) {
-            while (true) {
-                watch.awaitPoll(pollInterval);
-                poll();
-                while (!lastStamps.equals(loadedStamps)) {
-                    Thread.sleep(pollInterval);
-                    poll();
-                }
-            }
-        }
+    private Trigger nextPoll() {
+        return lastStamps.equals(loadedStamps)
+                ? Trigger.event(() -> watch.awaitPoll(pollInterval))
+                : Trigger.pause(pollInterval);
     }
 
     /// Reloads the certificate and key files if they have changed. The two files are not replaced at the same
@@ -129,6 +128,7 @@ public final class FileCertificate implements ListenerCertificate, AutoCloseable
 
     @Override
     public void close() {
-        watcher.interrupt();
+        watcher.stop();
+        watch.close();
     }
 }

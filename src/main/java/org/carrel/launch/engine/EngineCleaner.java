@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
+import org.carrel.base.Trigger;
 import org.carrel.domain.session.SessionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +31,7 @@ final class EngineCleaner implements AutoCloseable {
     private final Set<SessionId> submitting;
     private final Map<SessionId, Thread> removals = new ConcurrentHashMap<>();
     private final Semaphore permits = new Semaphore(MAX_PARALLEL_REMOVALS, true);
-    private final Semaphore wakeups = new Semaphore(0);
-    private final Thread sweeper;
+    private final Loop sweeper = Loop.of("engine-cleaner", SWEEP_INTERVAL, this::sweep);
 
     /// @param submitting the sessions whose pod or job could still appear after a removal
     EngineCleaner(Engine engine, EngineStore store, Map<SessionId, EngineSession> sessions, Set<SessionId> submitting) {
@@ -39,25 +39,14 @@ final class EngineCleaner implements AutoCloseable {
         this.store = store;
         this.sessions = sessions;
         this.submitting = submitting;
-        sweeper = Threads.start("engine-cleaner", this::run);
+        sweeper.start();
     }
 
     void wake() {
-        wakeups.release();
+        sweeper.request();
     }
 
-    private void run() throws InterruptedException {
-        while (true) {
-            try {
-                sweep();
-            } catch (RuntimeException e) {
-                log.error("could not look for pods or jobs to remove", e);
-            }
-            if (wakeups.tryAcquire(SWEEP_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) wakeups.drainPermits();
-        }
-    }
-
-    private void sweep() {
+    private Trigger sweep() {
         removals.values().removeIf(thread -> !thread.isAlive());
         sessions.forEach((id, session) -> {
             session.retryFailedSave();
@@ -70,6 +59,7 @@ final class EngineCleaner implements AutoCloseable {
             EngineSession session = sessions.get(id);
             if (session == null || session.record().hasEnded()) startRemoval(id);
         }
+        return Trigger.cadence(SWEEP_INTERVAL);
     }
 
     private void startRemoval(SessionId id) {
@@ -122,8 +112,7 @@ final class EngineCleaner implements AutoCloseable {
 
     @Override
     public void close() {
-        sweeper.interrupt();
-        Threads.join(sweeper, InsideServer.CLOSE_TIMEOUT);
+        sweeper.close();
         removals.values().forEach(Thread::interrupt);
         long deadline = System.nanoTime() + InsideServer.CLOSE_TIMEOUT.toNanos();
         for (Thread removal : removals.values()) Threads.join(removal, Duration.ofNanos(deadline - System.nanoTime()));

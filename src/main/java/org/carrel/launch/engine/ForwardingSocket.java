@@ -8,8 +8,10 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.launch.inside.FrameSocket;
 import org.carrel.launch.inside.InsideFrame;
@@ -33,6 +35,7 @@ final class ForwardingSocket {
     private final int maxStreams;
     private final Runnable onStreamEnded;
     private final Set<Thread> relays = ConcurrentHashMap.newKeySet();
+    private Optional<Loop> acceptor = Optional.empty();
     private @Nullable ServerSocketChannel listener;
     private boolean isClosed;
 
@@ -55,7 +58,8 @@ final class ForwardingSocket {
             channel.close();
             throw e;
         }
-        Threads.start("inside-socket", () -> accept(channel));
+        acceptor = Optional.of(
+                Loop.continuous("inside-socket", () -> accept(channel)).start());
     }
 
     int openStreams() {
@@ -65,6 +69,7 @@ final class ForwardingSocket {
     /// Leaves the open streams running, so that they survive a hot restart.
     synchronized void stopListening() {
         isClosed = true;
+        acceptor.ifPresent(Loop::stop);
         if (listener != null) FrameSocket.closeQuietly(listener);
     }
 
@@ -80,20 +85,15 @@ final class ForwardingSocket {
         relays.forEach(Thread::interrupt);
     }
 
-    private void accept(ServerSocketChannel channel) throws InterruptedException {
-        while (channel.isOpen())
-            try {
-                SocketChannel local = channel.accept();
-                if (relays.size() >= maxStreams) {
-                    local.close();
-                    continue;
-                }
-                Thread relay = Threads.unstarted("inside-stream", () -> serve(local));
-                relays.add(relay);
-                relay.start();
-            } catch (IOException _) {
-                Thread.sleep(InsideServer.ACCEPT_RETRY_PAUSE);
-            }
+    private void accept(ServerSocketChannel channel) throws IOException {
+        SocketChannel local = channel.accept();
+        if (relays.size() >= maxStreams) {
+            local.close();
+            return;
+        }
+        Thread relay = Threads.unstarted("inside-stream", () -> serve(local));
+        relays.add(relay);
+        relay.start();
     }
 
     private void serve(SocketChannel local) throws InterruptedException {

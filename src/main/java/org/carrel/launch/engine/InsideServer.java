@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.inside.FrameSocket;
@@ -35,7 +36,6 @@ final class InsideServer implements AutoCloseable {
     private static final int MAX_HELLO_BYTES = 512;
     private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration MIN_HELLO_TIMEOUT = Duration.ofSeconds(3);
-    static final Duration ACCEPT_RETRY_PAUSE = Duration.ofMillis(100);
     static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ServerSocket listener = new ServerSocket();
@@ -43,7 +43,7 @@ final class InsideServer implements AutoCloseable {
     private final Function<SessionId, Optional<EngineSession>> sessions;
     /// When each connection that has not sent its hello yet was accepted, oldest first.
     private final LinkedHashMap<Socket, Long> unauthenticated = new LinkedHashMap<>();
-    private final Thread acceptor;
+    private final Loop acceptor = Loop.continuous("inside-accept", this::accept);
 
     InsideServer(InetSocketAddress address, SSLContext context, Function<SessionId, Optional<EngineSession>> sessions)
             throws IOException {
@@ -60,27 +60,20 @@ final class InsideServer implements AutoCloseable {
                             + e.getMessage(),
                     e);
         }
-        acceptor = Threads.start("inside-accept", this::accept);
+        acceptor.start();
     }
 
     int port() {
         return listener.getLocalPort();
     }
 
-    private void accept() throws InterruptedException {
-        while (!listener.isClosed())
-            try {
-                Socket tcp = listener.accept();
-                admit(tcp).ifPresent(excess -> {
-                    release(excess);
-                    FrameSocket.closeQuietly(excess);
-                });
-                if (!tcp.isClosed()) Threads.start("inside-connection", () -> serve(tcp));
-            } catch (IOException e) {
-                if (listener.isClosed()) return;
-                log.debug("could not accept a connection from a session cause={}", e.toString());
-                Thread.sleep(ACCEPT_RETRY_PAUSE);
-            }
+    private void accept() throws IOException {
+        Socket tcp = listener.accept();
+        admit(tcp).ifPresent(excess -> {
+            release(excess);
+            FrameSocket.closeQuietly(excess);
+        });
+        if (!tcp.isClosed()) Threads.start("inside-connection", () -> serve(tcp));
     }
 
     /// Returns the connection to close if a limit is reached. An old connection gives way, so that one user's idle
@@ -146,9 +139,10 @@ final class InsideServer implements AutoCloseable {
 
     @Override
     public void close() {
+        acceptor.stop();
         FrameSocket.closeQuietly(listener);
         // The port is free only after the blocked `accept` has returned.
-        Threads.join(acceptor, CLOSE_TIMEOUT);
+        acceptor.close();
         synchronized (this) {
             unauthenticated.keySet().forEach(FrameSocket::closeQuietly);
         }

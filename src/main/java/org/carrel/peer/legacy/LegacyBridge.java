@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,7 +21,7 @@ public final class LegacyBridge implements AutoCloseable {
     private final Path stateDirectory;
     private final List<Path> files = new ArrayList<>();
     private final List<LegacyCall<?, ?>> calls = new ArrayList<>();
-    private @Nullable Thread retrying;
+    private @Nullable Loop retrying;
 
     public LegacyBridge(Path stateDirectory) {
         this.stateDirectory = stateDirectory;
@@ -41,10 +42,9 @@ public final class LegacyBridge implements AutoCloseable {
         if (tryToRetire(store)) return;
         log.error("could not finish converting the state directory to the new format (Carrel will"
                 + " retry) next=\"free up disk space, and do not go back to an earlier version\"");
-        retrying = Threads.start("retire-legacy-files", () -> {
-            do Thread.sleep(RETRY);
-            while (!tryToRetire(store));
-        });
+        Trigger retry = Trigger.pause(RETRY);
+        retrying = Loop.of("retire-legacy-files", RETRY, () -> tryToRetire(store) ? Trigger.END : retry)
+                .startAfter(retry);
     }
 
     private boolean tryToRetire(ReplicatedStore store) {
@@ -66,7 +66,7 @@ public final class LegacyBridge implements AutoCloseable {
 
     @Override
     public void close() {
-        if (retrying != null) retrying.interrupt();
+        if (retrying != null) retrying.stop();
     }
 
     public List<LegacyCall<?, ?>> calls() {

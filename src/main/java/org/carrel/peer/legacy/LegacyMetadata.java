@@ -5,10 +5,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -29,7 +27,7 @@ public final class LegacyMetadata implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(LegacyMetadata.class);
 
-    private final Thread thread;
+    private final Loop loop;
 
     /// One kind of entry in the metadata.
     public interface Part {
@@ -39,18 +37,18 @@ public final class LegacyMetadata implements AutoCloseable {
     }
 
     public LegacyMetadata(List<Part> parts, Views views, Peers legacyPeers) {
-        Semaphore changes = new Semaphore(0);
-        legacyPeers.onChange(changes::release);
         reconcile(parts, Map.of(), false);
-        thread = Threads.start("legacy-metadata", () -> {
-            Cadence cadence = new Cadence();
-            while (true) {
-                Duration interval = legacyPeers.peerAddresses().isEmpty() ? IDLE_INTERVAL : INTERVAL;
-                changes.tryAcquire(cadence.pause(interval).toNanos(), TimeUnit.NANOSECONDS);
-                boolean mixed = !legacyPeers.peerAddresses().isEmpty();
-                reconcile(parts, mixed ? ofOtherGateways(views.current()) : Map.of(), mixed);
-            }
+        loop = Loop.of("legacy-metadata", INTERVAL, () -> {
+            boolean mixed = !legacyPeers.peerAddresses().isEmpty();
+            reconcile(parts, mixed ? ofOtherGateways(views.current()) : Map.of(), mixed);
+            return nextRound(legacyPeers);
         });
+        legacyPeers.onChange(loop::request);
+        loop.startAfter(nextRound(legacyPeers));
+    }
+
+    private static Trigger nextRound(Peers legacyPeers) {
+        return Trigger.cadence(legacyPeers.peerAddresses().isEmpty() ? IDLE_INTERVAL : INTERVAL);
     }
 
     static Map<OtherNode, Metadata> ofOtherGateways(View view) {
@@ -78,6 +76,6 @@ public final class LegacyMetadata implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.carrel.base.LoopGuard;
 import org.carrel.base.Threads;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Probes;
@@ -75,6 +76,7 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
     private final PauseDetector pauseDetector = new PauseDetector();
     private final PeerDiscovery peerDiscovery;
     private final Thread thread;
+    private final LoopGuard guard = new LoopGuard("membership");
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition woken = lock.newCondition();
     private volatile Optional<MembershipRun> currentRun = Optional.empty();
@@ -108,27 +110,21 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
 
     private void runLoop() {
         Duration retryDelay = INITIAL_RETRY_DELAY;
-        String lastFailure = "";
         while (!closed) {
             try {
                 InetAddress address = address(parts.settings());
                 peerDiscovery.setAddress(address);
                 runOnce(address);
                 retryDelay = INITIAL_RETRY_DELAY;
-                lastFailure = "";
-            } catch (IOException | RuntimeException failed) {
-                // Log a recurring failure only once.
-                if (!lastFailure.equals(failed.toString()))
-                    log.warn(
-                            "could not start the cluster membership service; will retry cause=\"{}\"",
-                            failed.getMessage());
-                lastFailure = failed.toString();
+            } catch (IOException | RuntimeException | Error failed) {
+                guard.recordFailure(failed);
                 retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
             } catch (InterruptedException e) {
                 break; // Only Carrel itself interrupts this thread.
             }
             pause(retryDelay);
         }
+        guard.close();
         peerDiscovery.close();
         pauseDetector.close();
     }
@@ -156,7 +152,10 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
                     parts, pekkoCluster, detectors, candidates, membershipFile, peerDiscovery, address, run);
             currentRun = Optional.of(membershipRun);
             log.info("cluster membership started address={} run={}", pekkoCluster.address(), run);
-            while (!closed && membershipRun.tick()) pause(membershipRun.tickInterval());
+            while (!closed && membershipRun.tick()) {
+                guard.recordSuccess();
+                pause(membershipRun.tickInterval());
+            }
             if (closed && leaveOnClose && membershipRun.isMember()) pekkoCluster.leave(Duration.ofSeconds(3));
         } finally {
             currentRun = Optional.empty();

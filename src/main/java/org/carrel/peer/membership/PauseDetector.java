@@ -2,8 +2,9 @@ package org.carrel.peer.membership;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.carrel.base.Cadence;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 
 /// Measures how long this process has been paused, for example by a stop signal, CPU starvation or garbage collection.
 /// A thread wakes at every full second and adds up how late it is. Heartbeats that are missed during a local pause
@@ -22,21 +23,18 @@ final class PauseDetector implements AutoCloseable {
         }
     }
 
-    private final Thread thread;
+    private final Loop loop = Loop.of("cluster-pulse", INTERVAL, this::measure).onPlatformThread();
     private volatile Sample last = new Sample(System.nanoTime(), 0, 0);
-    private volatile boolean closed;
 
     PauseDetector() {
-        thread = Thread.ofPlatform().daemon().name("cluster-pulse").start(this::measure);
+        loop.start();
     }
 
-    private void measure() {
-        while (!closed) {
-            long sleepNanos = Cadence.untilNext(INTERVAL, Duration.ZERO).toNanos();
-            long now = System.nanoTime();
-            last = new Sample(now + sleepNanos, sleepNanos, last.pausedNanosAt(now));
-            LockSupport.parkNanos(sleepNanos);
-        }
+    private Trigger measure() {
+        long sleepNanos = Cadence.untilNext(INTERVAL, Duration.ZERO).toNanos();
+        long now = System.nanoTime();
+        last = new Sample(now + sleepNanos, sleepNanos, last.pausedNanosAt(now));
+        return Trigger.pause(Duration.ofNanos(sleepNanos));
     }
 
     /// Estimates the pause that caused a late wake-up. A pause starts unnoticed, up to one interval before the
@@ -55,7 +53,6 @@ final class PauseDetector implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        LockSupport.unpark(thread);
+        loop.stop();
     }
 }

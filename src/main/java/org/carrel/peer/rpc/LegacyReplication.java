@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.trust.Role;
@@ -31,12 +30,7 @@ public final class LegacyReplication implements AutoCloseable {
 
     /// @param roles this node's roles
     public LegacyReplication(
-            ScheduledExecutorService scheduler,
-            Peers legacyPeers,
-            PeerCalls calls,
-            Supplier<Set<Role>> roles,
-            LegacyBridge bridge,
-            NodeProtocol protocol) {
+            Peers legacyPeers, PeerCalls calls, Supplier<Set<Role>> roles, LegacyBridge bridge, NodeProtocol protocol) {
         this.legacyPeers = legacyPeers;
         this.calls = calls;
         for (LegacyCall<?, ?> call : bridge.calls()) {
@@ -44,8 +38,8 @@ public final class LegacyReplication implements AutoCloseable {
             NodeCall<?, ?> row = protocol.find(call.path()).orElseThrow();
             Peers peers = legacyPeers.map(
                     older -> older.isEmpty() || Collections.disjoint(row.asks(), roles.get()) ? List.of() : older);
-            PeerPoller followers = new PeerPoller(
-                    call.path(), scheduler, peers, calls.reachability(), peer -> follow(peer, row, call), _ -> {});
+            PeerPoller followers =
+                    new PeerPoller(call.path(), peers, calls.reachability(), peer -> follow(peer, row, call), _ -> {});
             all.add(followers);
             if (call.isNeededToServe()) neededToServe.add(followers);
         }

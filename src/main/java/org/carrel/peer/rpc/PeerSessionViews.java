@@ -12,12 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.carrel.auth.identity.UserStatuses;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.view.OtherNode;
@@ -61,9 +60,10 @@ public final class PeerSessionViews implements Views, AutoCloseable {
     private final ViewPublisher viewPublisher = new ViewPublisher();
     private final Map<SessionId, Learned> learned = new HashMap<>();
     private final MergedSessions merged;
-    private final Semaphore updates = new Semaphore(0);
-    private final Thread follower;
-    private final Thread publisher;
+    private final Feed<View> ownViews;
+    private final Loop follower = Loop.of("own-view", MIN_PUBLISH_INTERVAL, this::followOwn);
+    private final Loop publisher = Loop.onDemand("cluster-view", MIN_PUBLISH_INTERVAL, this::publish);
+    private Set<NodeId> lastMembers = Set.of();
     private final PeerPoller poller;
     /// The known peers that have left the cluster.
     private Set<NodeId> gone = Set.of();
@@ -91,13 +91,7 @@ public final class PeerSessionViews implements Views, AutoCloseable {
     private record Merged(View own, Map<SocketAddress, PeerState> others, View view) {}
 
     public PeerSessionViews(
-            NodeId me,
-            Views own,
-            ScheduledExecutorService scheduler,
-            Peers peers,
-            PeerCalls calls,
-            UserStatuses users,
-            InstantSource time) {
+            NodeId me, Views own, Peers peers, PeerCalls calls, UserStatuses users, InstantSource time) {
         this.merged = new MergedSessions(users);
         this.time = time;
         this.me = me;
@@ -105,15 +99,10 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         this.calls = calls;
         View first = own.current();
         this.last = new Merged(first, known, first);
-        this.follower = Threads.start("own-view", this::followOwn);
-        this.publisher = Threads.start("cluster-view", this::publish);
+        this.ownViews = own.follow();
+        follower.start();
         this.poller = new PeerPoller(
-                "sessions",
-                scheduler,
-                peers.map(this::addressesToPoll),
-                calls.reachability(),
-                this::createPoll,
-                this::forget);
+                "sessions", peers.map(this::addressesToPoll), calls.reachability(), this::createPoll, this::forget);
     }
 
     /// Adds each member's last working address. A member that restarts with a new address then keeps its sessions in
@@ -207,16 +196,13 @@ public final class PeerSessionViews implements Views, AutoCloseable {
     }
 
     private void refresh() {
-        if (updates.availablePermits() == 0) updates.release();
+        publisher.request();
     }
 
-    private void publish() throws InterruptedException {
-        while (true) {
-            updates.acquire();
-            updates.drainPermits(); // Later changes go into the next view.
-            bringUpToDate();
-            Thread.sleep(MIN_PUBLISH_INTERVAL);
-        }
+    private boolean publish() throws InterruptedException {
+        bringUpToDate();
+        Thread.sleep(MIN_PUBLISH_INTERVAL); // Changes during the pause go into one view.
+        return false;
     }
 
     /// Returns the peer address of the node that has the session. If two nodes report it, the one on which it is
@@ -287,15 +273,11 @@ public final class PeerSessionViews implements Views, AutoCloseable {
         refresh();
     }
 
-    private void followOwn() throws InterruptedException {
-        Set<NodeId> members = Set.of();
-        try (Feed<View> views = own.follow()) {
-            while (!views.ended()) {
-                Optional<View> view = views.next(Duration.ofMinutes(1));
-                if (view.isPresent()) members = updateDeparted(members, view.get());
-                refresh();
-            }
-        }
+    private Trigger followOwn() throws InterruptedException {
+        Optional<View> view = ownViews.next(Duration.ofMinutes(1));
+        if (view.isPresent()) lastMembers = updateDeparted(lastMembers, view.get());
+        refresh();
+        return ownViews.ended() ? Trigger.END : Trigger.NOW;
     }
 
     /// Records which nodes have left the cluster. If the settings list such a node as a peer, polling of that node
@@ -406,8 +388,9 @@ public final class PeerSessionViews implements Views, AutoCloseable {
     @Override
     public void close() {
         poller.close();
-        follower.interrupt();
-        publisher.interrupt();
+        follower.stop();
+        ownViews.close();
+        publisher.stop();
         viewPublisher.close();
     }
 }

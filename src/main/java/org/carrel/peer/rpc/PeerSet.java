@@ -33,4 +33,9 @@ final class PeerSet implements Peers {
     public void onChange(Runnable listener) {
         listeners.add(listener);
     }
+
+    @Override
+    public boolean mayBlock() {
+        return false;
+    }
 }

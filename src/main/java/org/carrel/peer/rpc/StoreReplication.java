@@ -5,7 +5,6 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.Peers;
 import org.carrel.cluster.store.Change;
@@ -38,17 +37,11 @@ public final class StoreReplication implements AutoCloseable {
     @RequiredFields
     record Response(String nodeId, Cursor next, List<Change> changes) {}
 
-    public StoreReplication(
-            NodeId localNodeId,
-            ScheduledExecutorService scheduler,
-            Peers peers,
-            PeerCalls calls,
-            ReplicatedStore store) {
+    public StoreReplication(NodeId localNodeId, Peers peers, PeerCalls calls, ReplicatedStore store) {
         this.localNodeId = localNodeId;
         this.calls = calls;
         this.store = store;
-        this.peers = new PeerPoller(
-                "shared records", scheduler, peers, calls.reachability(), Follower::new, legacyPeers::remove);
+        this.peers = new PeerPoller("shared records", peers, calls.reachability(), Follower::new, legacyPeers::remove);
     }
 
     /// Returns the peers that run a version without the replicated store.

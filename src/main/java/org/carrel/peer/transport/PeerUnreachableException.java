@@ -5,7 +5,7 @@ import java.io.IOException;
 /// A call got no response: the connection could not be made, was lost, or timed out. A node that responds with an
 /// error, or whose certificate is rejected, is not unreachable.
 public sealed class PeerUnreachableException extends IOException permits PeerUnavailableException {
-    PeerUnreachableException(String message) {
+    public PeerUnreachableException(String message) {
         super(message);
     }
 

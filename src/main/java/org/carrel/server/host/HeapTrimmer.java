@@ -2,8 +2,9 @@ package org.carrel.server.host;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import java.util.Optional;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,26 +22,27 @@ public final class HeapTrimmer implements AutoCloseable {
     private static final int CHECKS_PER_HOUR = 360;
     private static final Logger log = LoggerFactory.getLogger(HeapTrimmer.class);
 
-    private final Thread watcher = Threads.unstarted("heap-trimmer", this::watch);
+    private final Loop loop = Loop.every("heap-trimmer", CHECK_INTERVAL, this::check);
+    private Optional<YoungGeneration> young = Optional.empty();
+    private long checks;
     private long usedAfterLastGc;
 
     public static HeapTrimmer start() {
         HeapTrimmer trimmer = new HeapTrimmer();
-        trimmer.watcher.start();
+        // The collections during startup say nothing about the load.
+        trimmer.loop.startAfter(Trigger.after(CHECK_INTERVAL));
         return trimmer;
     }
 
-    private void watch() throws InterruptedException {
-        Thread.sleep(CHECK_INTERVAL); // The collections during startup say nothing about the load.
-        YoungGeneration young = new YoungGeneration();
-        Cadence cadence = new Cadence();
-        for (long checks = 0; ; checks++) {
-            cadence.sleep(CHECK_INTERVAL);
-            boolean isHourly = checks % CHECKS_PER_HOUR == 0;
-            if (young.adapt() || isHourly) collect();
-            else collectIfGrown();
-            if (checks % CHECKS_PER_MINUTE == 0) trimNativeHeap();
+    private void check() {
+        if (young.isEmpty()) {
+            young = Optional.of(new YoungGeneration());
+            return;
         }
+        boolean isHourly = checks % CHECKS_PER_HOUR == 0;
+        if (young.get().adapt() || isHourly) collect();
+        else collectIfGrown();
+        if (checks++ % CHECKS_PER_MINUTE == 0) trimNativeHeap();
     }
 
     /// This method is not thread-safe.
@@ -69,6 +71,6 @@ public final class HeapTrimmer implements AutoCloseable {
 
     @Override
     public void close() {
-        watcher.interrupt();
+        loop.stop();
     }
 }

@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.carrel.auth.AccessToken;
 import org.carrel.auth.SubjectLookup.Status;
 import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.View;
@@ -68,6 +68,9 @@ public final class SessionTokenRefresher implements AutoCloseable {
     private final Set<UserId> inProgress = ConcurrentHashMap.newKeySet();
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REFRESHES);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Loop loop = Loop.of("session-tokens", CHECK_INTERVAL, this::check);
+    private final Cadence cadence = new Cadence();
+    private final Feed<View> changes;
 
     /// The token state of one user.
     /// @param token the current access token; empty if the identity provider issues none
@@ -92,27 +95,18 @@ public final class SessionTokenRefresher implements AutoCloseable {
         this.views = views;
         this.nodes = nodes;
         this.time = time;
+        this.changes = views.followSessions();
     }
 
     public void open() {
-        threads.execute(Threads.untilInterrupted(this::run));
+        loop.start();
     }
 
-    private void run() throws InterruptedException {
-        Cadence cadence = new Cadence();
-        try (Feed<View> changes = views.followSessions()) {
-            while (!changes.ended()) {
-                boolean hasChanged = changes.next(cadence.pause(CHECK_INTERVAL)).isPresent();
-                try {
-                    refreshDueUsers();
-                } catch (RejectedExecutionException closed) {
-                    return;
-                } catch (RuntimeException broken) {
-                    LOG.error("could not refresh the access tokens of sessions", broken);
-                }
-                if (hasChanged) Thread.sleep(MIN_CHECK_DELAY);
-            }
-        }
+    private Trigger check() throws InterruptedException {
+        if (changes.ended()) return Trigger.END;
+        boolean hasChanged = changes.next(cadence.pause(CHECK_INTERVAL)).isPresent();
+        refreshDueUsers();
+        return hasChanged ? Trigger.pause(MIN_CHECK_DELAY) : Trigger.NOW;
     }
 
     private void refreshDueUsers() {
@@ -223,6 +217,8 @@ public final class SessionTokenRefresher implements AutoCloseable {
 
     @Override
     public void close() {
+        loop.stop();
+        changes.close();
         threads.shutdownNow();
     }
 }

@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.LoopGuard;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.SessionTable;
@@ -55,11 +56,12 @@ final class AgentEventLoop implements AutoCloseable {
     private final Consumer<NodeEffect> effects;
     private final Function<NodeState, NodeFacts> facts;
     private final BlockingQueue<QueuedEvent> queue = new ArrayBlockingQueue<>(MAX_QUEUED_EVENTS);
-    private final Thread thread;
+    private final Loop loop = Loop.continuous("agent mailbox", this::processBatch);
+    private final LoopGuard decisions = new LoopGuard("agent events");
+    private final Cadence cadence = new Cadence();
     private volatile Map<SessionId, Sample> samples = Map.of();
     private volatile boolean refresh;
     private final AtomicBoolean rightsChanged = new AtomicBoolean();
-    private volatile boolean closed;
     private volatile NodeState state;
     private NodeState publishedState;
     private long version;
@@ -78,21 +80,21 @@ final class AgentEventLoop implements AutoCloseable {
         this.viewPublisher = viewPublisher;
         this.effects = effects;
         this.facts = facts;
-        this.thread = Thread.ofVirtual().name("agent mailbox").unstarted(this::run);
     }
 
     /// @param initialEffects the effects to execute before any event is processed
     void open(List<NodeEffect> initialEffects) {
         publish();
         initialEffects.forEach(effects);
-        thread.start();
+        loop.start();
     }
 
     /// Submits an event and waits for the response.
     /// @return empty if the queue is full or the response times out. The event then may or may not take effect
     Optional<NodeAnswer> request(NodeEvent event) throws InterruptedException {
         QueuedEvent queued = new QueuedEvent(event, new CompletableFuture<>());
-        if (closed || !queue.offer(queued, ENQUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) return Optional.empty();
+        if (loop.isClosed() || !queue.offer(queued, ENQUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+            return Optional.empty();
         try {
             return Optional.of(queued.reply().get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {
@@ -132,34 +134,30 @@ final class AgentEventLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
-        Threads.join(thread, Duration.ofSeconds(5));
+        loop.close();
+        decisions.close();
         for (QueuedEvent queued : queue) queued.reply().cancel(false);
     }
 
-    private void run() {
-        Cadence cadence = new Cadence();
+    private void processBatch() throws InterruptedException {
+        QueuedEvent first = queue.poll(untilTick().toNanos(), TimeUnit.NANOSECONDS);
         List<QueuedEvent> batch = new ArrayList<>();
+        batch.add(first != null ? first : new QueuedEvent(new NodeEvent.Tick(), new CompletableFuture<>()));
+        queue.drainTo(batch);
         List<PendingReply> pendingReplies = new ArrayList<>();
-        while (!closed) {
-            try {
-                QueuedEvent first = queue.poll(untilTick(cadence).toNanos(), TimeUnit.NANOSECONDS);
-                batch.add(first != null ? first : new QueuedEvent(new NodeEvent.Tick(), new CompletableFuture<>()));
-                queue.drainTo(batch);
-            } catch (InterruptedException e) {
-                return;
-            }
-            NodeState before = state;
-            for (QueuedEvent queued : batch) decide(queued, pendingReplies);
+        NodeState before = state;
+        for (QueuedEvent queued : batch) decisions.run(() -> decide(queued, pendingReplies));
+        try {
             if (hasChanged(before, state) || refresh || rightsChanged.get()) publish();
+        } catch (RuntimeException | Error bug) {
+            refresh = true; // The next batch must publish these changes.
+            throw bug;
+        } finally {
             for (PendingReply answer : pendingReplies) answer.reply().complete(answer.answer());
-            batch.clear();
-            pendingReplies.clear();
         }
     }
 
-    private Duration untilTick(Cadence cadence) {
+    private Duration untilTick() {
         return state.hasDeadlines() ? TICK : cadence.pause(IDLE_TICK);
     }
 
@@ -172,8 +170,9 @@ final class AgentEventLoop implements AutoCloseable {
             step.effects().forEach(effects);
         } catch (RuntimeException e) {
             // This is a bug. Keep the previous state and continue with the next event.
-            log.error("could not process agent event event={}", queued.event(), e);
+            log.error("could not process agent event event={}", queued.event());
             queued.reply().completeExceptionally(e);
+            throw e;
         }
     }
 

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -93,7 +93,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     private final Views views;
     private final AppCatalog appCatalog;
     private final Map<AppId, Attempt> attempts = new ConcurrentHashMap<>();
-    private Thread thread = Thread.ofVirtual().unstarted(() -> {});
+    private Optional<Loop> loop = Optional.empty();
 
     ForkParentSupervisor(AgentContext agentContext, Views views, AppCatalog appCatalog) {
         this.agentContext = agentContext;
@@ -103,7 +103,8 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     }
 
     void open(Node node) {
-        thread = Threads.start("agent parents", () -> run(node));
+        Loop.Round round = () -> reconcile(node) ? Trigger.after(CHECK_INTERVAL) : Trigger.cadence(IDLE_INTERVAL);
+        loop = Optional.of(Loop.of("agent parents", IDLE_INTERVAL, round).start());
     }
 
     // ---- Planning new sessions
@@ -171,19 +172,6 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     }
 
     // ---- Maintaining parents
-
-    private void run(Node node) throws InterruptedException {
-        Cadence cadence = new Cadence();
-        while (!Thread.currentThread().isInterrupted()) {
-            boolean any = false;
-            try {
-                any = reconcile(node);
-            } catch (RuntimeException broken) {
-                log.error("could not check the parent processes from which sessions are forked", broken);
-            }
-            Thread.sleep(any ? CHECK_INTERVAL : cadence.pause(IDLE_INTERVAL));
-        }
-    }
 
     /// Starts and stops parents as needed.
     /// @return whether there are any forked apps or parents to supervise
@@ -357,8 +345,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-        Threads.join(thread, Duration.ofSeconds(5));
+        loop.ifPresent(Loop::close);
         listings.close();
     }
 

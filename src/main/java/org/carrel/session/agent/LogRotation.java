@@ -3,7 +3,8 @@ package org.carrel.session.agent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
@@ -32,32 +33,28 @@ final class LogRotation implements AutoCloseable {
 
     private final AgentContext agentContext;
     private final Views views;
-    private final Thread thread;
+    private final Feed<View> updates;
+    private final Loop loop = Loop.of("agent logs", CHECK_INTERVAL, this::rotateAll);
 
     LogRotation(AgentContext agentContext, Views views) {
         this.agentContext = agentContext;
         this.views = views;
-        this.thread = Threads.unstarted("agent logs", this::run);
+        this.updates = views.followSessions();
     }
 
     void open() {
-        thread.start();
+        loop.start();
     }
 
-    private void run() throws InterruptedException {
-
-        try (Feed<View> updates = views.followSessions()) {
-            while (!updates.ended()) {
-                boolean flooded = false;
-                List<Session> live = views.current().sessions().values().stream()
-                        .filter(session -> session.state().isLive())
-                        .toList();
-                for (Session session : live)
-                    if (agentContext.runtimes().containsKey(session.id())) flooded |= rotate(session.id());
-                if (live.isEmpty()) updates.next(IDLE_INTERVAL);
-                else Thread.sleep(flooded ? FLOOD_CHECK_INTERVAL : CHECK_INTERVAL);
-            }
-        }
+    private Trigger rotateAll() {
+        boolean flooded = false;
+        List<Session> live = views.current().sessions().values().stream()
+                .filter(session -> session.state().isLive())
+                .toList();
+        for (Session session : live)
+            if (agentContext.runtimes().containsKey(session.id())) flooded |= rotate(session.id());
+        if (live.isEmpty()) return updates.trigger(IDLE_INTERVAL);
+        return Trigger.pause(flooded ? FLOOD_CHECK_INTERVAL : CHECK_INTERVAL);
     }
 
     private boolean rotate(SessionId id) {
@@ -73,7 +70,7 @@ final class LogRotation implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-        Threads.join(thread, Duration.ofSeconds(5));
+        loop.close();
+        updates.close();
     }
 }

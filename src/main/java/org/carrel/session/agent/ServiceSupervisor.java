@@ -15,7 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.ServiceStatus;
@@ -54,7 +55,9 @@ final class ServiceSupervisor implements AutoCloseable {
     private final Map<String, String> labels;
     private final Path logs;
     private final Map<SessionKey, ServiceReplicaRunner> replicas = new ConcurrentHashMap<>();
-    private final Thread thread;
+    private final Feed<View> updates;
+    private final Loop loop = Loop.of("agent services", CHECK_INTERVAL, this::runRound);
+    private final Cadence cadence = new Cadence();
 
     /// @param labels this node's labels
     /// @param logs the directory for the output of install commands
@@ -65,12 +68,12 @@ final class ServiceSupervisor implements AutoCloseable {
         this.appCatalog = appCatalog;
         this.labels = Map.copyOf(labels);
         this.logs = logs;
-        this.thread = Threads.unstarted("agent services", this::run);
+        this.updates = agent.followSessions();
     }
 
     void open() {
         if (metadata.wasLost()) restoreFromRunningServices();
-        thread.start();
+        loop.start();
     }
 
     /// Records in the node's metadata that the currently running services should keep running. Called after the
@@ -90,18 +93,9 @@ final class ServiceSupervisor implements AutoCloseable {
         }
     }
 
-    private void run() throws InterruptedException {
-        Cadence cadence = new Cadence();
-        try (Feed<View> views = agent.followSessions()) {
-            while (!views.ended()) {
-                try {
-                    check();
-                } catch (RuntimeException broken) {
-                    log.error("could not check services", broken);
-                }
-                views.next(replicas.isEmpty() ? cadence.pause(IDLE_INTERVAL) : CHECK_INTERVAL);
-            }
-        }
+    private Trigger runRound() throws InterruptedException {
+        check();
+        return updates.trigger(replicas.isEmpty() ? cadence.pause(IDLE_INTERVAL) : CHECK_INTERVAL);
     }
 
     private void check() throws InterruptedException {
@@ -193,9 +187,10 @@ final class ServiceSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
         replicas.values().forEach(ServiceReplicaRunner::close);
-        Threads.join(thread, Duration.ofSeconds(5));
+        loop.close();
+        updates.close();
     }
 
     private final class LocalReplicaNode implements ServiceReplicaRunner.Node {

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.cluster.view.SessionChanges;
@@ -52,7 +52,7 @@ public final class SessionLogArchive implements AutoCloseable {
     private final InstantSource time;
     /// The sessions in the latest view whose logs have already been archived.
     private final Set<SessionId> archived = new HashSet<>();
-    private final Thread sweeper;
+    private final Loop sweeper;
     private final SessionChanges changes = new SessionChanges();
     private final ViewFollower views;
 
@@ -83,7 +83,8 @@ public final class SessionLogArchive implements AutoCloseable {
         this.options = options;
         this.time = time;
         Files.createDirectories(options.directory());
-        this.sweeper = Threads.start("ended-logs-sweeper", this::sweepPeriodically);
+        this.sweeper =
+                Loop.every("ended-logs-sweeper", CLEANUP_INTERVAL, this::sweep).start();
         this.views = ViewFollower.ofSessions("ended-logs", views, this::archiveEndedSessions);
     }
 
@@ -139,13 +140,6 @@ public final class SessionLogArchive implements AutoCloseable {
         if (status != 0) throw new IOException(options.forwardCommand().getFirst() + " exited with status " + status);
     }
 
-    private void sweepPeriodically() throws InterruptedException {
-        while (true) {
-            sweep();
-            Thread.sleep(CLEANUP_INTERVAL);
-        }
-    }
-
     /// Deletes the expired logs. If the archive still exceeds `MAX_TOTAL_BYTES`, also deletes the oldest remaining
     /// logs. Each file name begins with the time at which the session ended, so sorting by name puts the oldest
     /// first.
@@ -174,6 +168,6 @@ public final class SessionLogArchive implements AutoCloseable {
     @Override
     public void close() {
         views.close();
-        sweeper.interrupt();
+        sweeper.stop();
     }
 }

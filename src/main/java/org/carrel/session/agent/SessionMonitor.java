@@ -19,7 +19,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.SessionTable;
@@ -73,7 +74,10 @@ final class SessionMonitor implements AutoCloseable {
     private final NodeGauge gauge = new NodeGauge();
     private final Map<SessionId, UsageHistory> histories = new HashMap<>();
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-    private final Thread thread;
+    private final Feed<View> updates;
+    private final Loop loop;
+    private final Cadence cadence = new Cadence();
+    private long nextSampleNanos = System.nanoTime();
     private Map<SessionId, Sample> samples = Map.of();
     private LiveSessions live = new LiveSessions(SessionTable.EMPTY);
     private Instant lastSampledAt;
@@ -98,12 +102,13 @@ final class SessionMonitor implements AutoCloseable {
         this.meter = new UseMeter(agentContext, views, eventLoop, sleep);
         this.reading = gauge.read();
         this.lastSampledAt = agentContext.now();
-        this.thread = Threads.unstarted("agent observer", this::run);
+        this.updates = views.followSessions();
+        this.loop = Loop.of("agent observer", checkInterval(), this::runRound);
     }
 
     void open() {
         meter.open();
-        thread.start();
+        loop.start();
     }
 
     AlertSource pressureAlerts() {
@@ -120,43 +125,39 @@ final class SessionMonitor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
         executor.shutdownNow();
-        Threads.join(thread, Duration.ofSeconds(5));
+        loop.close();
+        updates.close();
         sleep.close();
     }
 
-    private void run() throws InterruptedException {
-        Duration sampleInterval = agentContext.settings().sampleInterval();
-        Duration pause = sampleInterval.compareTo(CHECK_INTERVAL) < 0 ? sampleInterval : CHECK_INTERVAL;
-        long nextSample = System.nanoTime();
-        Cadence cadence = new Cadence();
-        try (Feed<View> updates = views.followSessions()) {
-            while (!updates.ended()) {
-                try {
-                    Instant checkedAt = agentContext.now();
-                    checkSessions();
-                    boolean isSampleDue = System.nanoTime() >= nextSample;
-                    memory.check(live.ready(), checkedAt, isSampleDue);
-                    if (isSampleDue) {
-                        nextSample = System.nanoTime() + nanosUntilSample(cadence, sampleInterval);
-                        sample();
-                        agentContext.retryFailedWrites();
-                    }
-                    meter.check(isSampleDue, !hasNoLiveSessions());
-                } catch (RuntimeException e) {
-                    log.error("could not check running sessions", e);
-                }
-                long untilSample = nextSample - System.nanoTime();
-                if (untilSample > 0 && hasNoLiveSessions()) updates.next(Duration.ofNanos(untilSample));
-                else Thread.sleep(pause);
-            }
+    private Trigger runRound() throws InterruptedException {
+        Instant checkedAt = agentContext.now();
+        checkSessions();
+        boolean isSampleDue = System.nanoTime() >= nextSampleNanos;
+        memory.check(live.ready(), checkedAt, isSampleDue);
+        if (isSampleDue) {
+            nextSampleNanos =
+                    System.nanoTime() + nanosUntilSample(agentContext.settings().sampleInterval());
+            sample();
+            agentContext.retryFailedWrites();
         }
+        meter.check(isSampleDue, !hasNoLiveSessions());
+        Duration untilSample = Duration.ofNanos(nextSampleNanos - System.nanoTime());
+        return untilSample.isPositive() && hasNoLiveSessions()
+                ? updates.trigger(untilSample)
+                : Trigger.pause(checkInterval());
+    }
+
+    private Duration checkInterval() {
+        Duration sampleInterval = agentContext.settings().sampleInterval();
+        return sampleInterval.compareTo(CHECK_INTERVAL) < 0 ? sampleInterval : CHECK_INTERVAL;
     }
 
     /// An idle node takes its samples when the other polling threads wake. Samples stay at least half an interval
     /// apart, because the CPU usage over a shorter time would show false peaks.
-    private long nanosUntilSample(Cadence cadence, Duration interval) {
+    private long nanosUntilSample(Duration interval) {
         if (!hasNoLiveSessions()) return interval.toNanos();
         return Math.max(cadence.pause(interval).toNanos(), interval.toNanos() / 2);
     }

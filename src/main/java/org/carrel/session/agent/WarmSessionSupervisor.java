@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.Cadence;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
@@ -117,7 +117,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     private final Map<SessionId, AppId> recentStarts = new HashMap<>();
     private volatile AppScan lastScan = new AppScan(Map.of(), Set.of());
     private long lastScanNanos = System.nanoTime() - SCAN_INTERVAL.toNanos();
-    private Thread thread = Thread.ofVirtual().unstarted(() -> {});
+    private Optional<Loop> loop = Optional.empty();
 
     WarmSessionSupervisor(
             AgentContext agentContext, Views views, AppCatalog appCatalog, ForkParentSupervisor parentSupervisor) {
@@ -131,7 +131,9 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     void open(Node node, WarmSessionTarget wanted) {
         // Scan now, so that the first user after a restart can claim an existing warm session.
         lastScan = scanApps(_ -> true);
-        thread = Threads.start("agent warm", () -> run(node, wanted));
+        Loop.Round round =
+                () -> reconcile(node, wanted) ? Trigger.after(CHECK_INTERVAL) : Trigger.cadence(IDLE_INTERVAL);
+        loop = Optional.of(Loop.of("agent warm", CHECK_INTERVAL, round).start());
     }
 
     /// Returns the fingerprint that a warm or shared session must have to be assigned to a user now.
@@ -161,19 +163,6 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
             if (!backoff.reason().isEmpty()) all.add(START_FAILED.with("app", app, "cause", backoff.reason()));
         });
         return all.stream().limit(AlertSource.MAX_ALERTS).toList();
-    }
-
-    private void run(Node node, WarmSessionTarget wanted) throws InterruptedException {
-        Cadence cadence = new Cadence();
-        while (!Thread.currentThread().isInterrupted()) {
-            boolean any = true;
-            try {
-                any = reconcile(node, wanted);
-            } catch (RuntimeException broken) {
-                log.error("could not check warm sessions", broken);
-            }
-            Thread.sleep(any ? CHECK_INTERVAL : cadence.pause(IDLE_INTERVAL));
-        }
     }
 
     /// Starts and stops warm sessions as needed.
@@ -377,9 +366,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        if (!thread.isAlive()) return;
-        thread.interrupt();
-        Threads.join(thread, Duration.ofSeconds(5));
+        loop.ifPresent(Loop::close);
         listings.close();
     }
 }

@@ -35,7 +35,6 @@ class CourseReplicationTest {
                     lab.server(gateway, views));
             lab.closeLater(new StoreReplication(
                     agent.node(),
-                    lab.newScheduler(),
                     () -> List.of(peerServer.address()),
                     lab.closeLater(new PeerCalls(agent)),
                     lab.store(agent)));

@@ -95,8 +95,7 @@ class NodeRevocationReplicationTest {
 
     private void replicateFrom(ClusterTrust node, InetSocketAddress... peers) {
         PeerCalls calls = lab.closeLater(new PeerCalls(node));
-        lab.closeLater(
-                new StoreReplication(node.node(), lab.newScheduler(), () -> List.of(peers), calls, lab.store(node)));
+        lab.closeLater(new StoreReplication(node.node(), () -> List.of(peers), calls, lab.store(node)));
     }
 
     private static String ask(PeerCalls calls, PeerServer peerServer) throws IOException, InterruptedException {

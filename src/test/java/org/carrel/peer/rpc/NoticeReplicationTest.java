@@ -34,7 +34,6 @@ class NoticeReplicationTest {
                     here, PeerServerLimits.DEFAULT, _ -> new Verdict.Absent(), agent, lab.server(here, agent));
             lab.closeLater(new StoreReplication(
                     there.node(),
-                    lab.newScheduler(),
                     () -> List.of(peerServer.address()),
                     lab.closeLater(new PeerCalls(there)),
                     lab.store(there)));

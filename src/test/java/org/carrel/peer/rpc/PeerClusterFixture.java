@@ -108,8 +108,8 @@ public final class PeerClusterFixture extends ClusterKeyFixture {
 
     /// Makes the node follow the stores of these peers.
     public StoreReplication follow(ClusterTrust trust, List<InetSocketAddress> peers) {
-        return closeLater(new StoreReplication(
-                trust.node(), newScheduler(), () -> peers, closeLater(new PeerCalls(trust)), store(trust)));
+        return closeLater(
+                new StoreReplication(trust.node(), () -> peers, closeLater(new PeerCalls(trust)), store(trust)));
     }
 
     /// Returns a client that calls the given node from another node over a real peer connection.
@@ -126,7 +126,7 @@ public final class PeerClusterFixture extends ClusterKeyFixture {
                 server(owner, agent, node, nobody, auth(owner, _ -> Optional.empty())));
         PeerCalls calls = closeLater(new PeerCalls(gateway));
         PeerSessionViews neighbours = closeLater(new PeerSessionViews(
-                gateway.node(), agent, newScheduler(), List::of, calls, UserStatuses.NONE, InstantSource.system()));
+                gateway.node(), agent, List::of, calls, UserStatuses.NONE, InstantSource.system()));
         return new RemoteNode(FullProtocol.PROTOCOL, calls, neighbours, peerServer.address());
     }
 }

@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.peer.transport.ReachabilityLog;
@@ -28,21 +27,15 @@ class PeerPollerTest {
             polls.incrementAndGet();
             return true;
         };
-        try (var scheduler = new ScheduledThreadPoolExecutor(1);
-                var _ = new PeerPoller(
-                        "test data",
-                        scheduler,
-                        peers,
-                        new ReachabilityLog(System::nanoTime),
-                        _ -> poll,
-                        removed::add)) {
-            // This drops the periodic check.
-            scheduler.submit(scheduler.getQueue()::clear).get();
+        try (var _ =
+                new PeerPoller("test data", peers, new ReachabilityLog(System::nanoTime), _ -> poll, removed::add)) {
+
             peers.add(PEER);
             Await.until("the peer has responded", () -> polls.get() > 1);
 
             peers.remove(PEER);
-            scheduler.submit(() -> {}).get();
+            int before = polls.get();
+            Await.until("the peer is still polled", () -> polls.get() > before + 1);
             assertThat(removed).as("an unlisted peer is kept while it responds").isEmpty();
 
             isDown.set(true);

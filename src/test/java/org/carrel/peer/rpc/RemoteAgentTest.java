@@ -73,7 +73,6 @@ class RemoteAgentTest extends SessionsContract {
         neighbours = lab.closeLater(new PeerSessionViews(
                 gateway.node(),
                 localAgent,
-                lab.newScheduler(),
                 () -> List.of(peerServer.address()),
                 calls,
                 UserStatuses.NONE,

@@ -236,7 +236,6 @@ class RemoteCredentialsTest {
         PeerSessionViews neighbours = lab.closeLater(new PeerSessionViews(
                 gateway.node(),
                 localAgent,
-                lab.newScheduler(),
                 () -> List.of(peerServer.address()),
                 calls,
                 UserStatuses.NONE,

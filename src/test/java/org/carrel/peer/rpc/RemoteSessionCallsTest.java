@@ -132,7 +132,6 @@ class RemoteSessionCallsTest {
         neighbours = lab.closeLater(new PeerSessionViews(
                 gateway.node(),
                 localAgent,
-                lab.newScheduler(),
                 () -> {
                     peerListReads.incrementAndGet();
                     return listedPeers;
@@ -250,7 +249,6 @@ class RemoteSessionCallsTest {
         neighbours = lab.closeLater(new PeerSessionViews(
                 new NodeId("0000000000000009"),
                 members,
-                lab.newScheduler(),
                 () -> peers,
                 calls,
                 UserStatuses.NONE,
@@ -380,13 +378,7 @@ class RemoteSessionCallsTest {
                     .configureBlocking(false);
             List<InetSocketAddress> peers = List.of((InetSocketAddress) slow.getLocalAddress());
             PeerSessionViews asking = lab.closeLater(new PeerSessionViews(
-                    owner.node(),
-                    localAgent,
-                    lab.newScheduler(),
-                    () -> peers,
-                    calls,
-                    UserStatuses.NONE,
-                    InstantSource.system()));
+                    owner.node(), localAgent, () -> peers, calls, UserStatuses.NONE, InstantSource.system()));
             asking.awaitFirstPoll(System.nanoTime() + Duration.ofMinutes(1).toNanos());
             try (SocketChannel first = slow.accept();
                     SocketChannel second = slow.accept()) {
@@ -562,7 +554,6 @@ class RemoteSessionCallsTest {
             try (PeerSessionViews both = new PeerSessionViews(
                     lab.node("third", ClusterKeyFixture.BOTH_ROLES).node(),
                     localAgent,
-                    lab.newScheduler(),
                     () -> peers,
                     calls,
                     UserStatuses.NONE,

@@ -10,8 +10,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.cluster.trust.ClusterTrust;
@@ -43,11 +41,6 @@ public class ClusterKeyFixture implements AutoCloseable {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         return closeLater(
                 new PeerServer(any, limits, node, admission, views, calls, Optional.empty(), OptionalInt.empty()));
-    }
-
-    public ScheduledExecutorService newScheduler() {
-        return closeLater(Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().factory()));
     }
 
     public <T extends AutoCloseable> T closeLater(T part) {

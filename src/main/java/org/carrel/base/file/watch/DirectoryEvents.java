@@ -8,12 +8,14 @@ import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.base.file.MountPoints;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,7 @@ final class DirectoryEvents {
         if (service == null) {
             WatchService opened = opener.run();
             service = opened;
-            Threads.start("file-events", () -> receive(opened));
+            Loop.of("file-events", Duration.ofSeconds(1), () -> receive(opened)).start();
         }
         return directory.register(
                 service,
@@ -67,11 +69,12 @@ final class DirectoryEvents {
                 StandardWatchEventKinds.ENTRY_MODIFY);
     }
 
-    private void receive(WatchService opened) throws InterruptedException {
+    private Trigger receive(WatchService opened) throws InterruptedException {
         try {
-            while (true) dispatch(opened.take());
+            dispatch(opened.take());
+            return Trigger.NOW;
         } catch (ClosedWatchServiceException closed) {
-            // No more events can arrive, so the thread ends.
+            return Trigger.END;
         }
     }
 

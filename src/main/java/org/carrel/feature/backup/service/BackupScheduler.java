@@ -14,7 +14,8 @@ import java.util.Optional;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.file.WriteFault;
 import org.carrel.feature.backup.age.AgeRecipient;
 import org.carrel.feature.backup.model.Completeness;
@@ -49,7 +50,8 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
     private final BackupDirectory directory;
     private final Writer writer;
     private final InstantSource time;
-    private Optional<Thread> thread = Optional.empty();
+    private final Loop loop = Loop.of("backup-calendar", FIRST_RETRY_DELAY, this::runRound);
+    private Duration retryDelay = FIRST_RETRY_DELAY;
     private volatile Optional<Alert> alert = Optional.empty();
     private volatile boolean hasChecked;
     private volatile Optional<Instant> lastComplete = Optional.empty();
@@ -65,7 +67,10 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
 
     public static BackupScheduler open(Plan plan, Writer writer, InstantSource time) {
         BackupScheduler scheduler = new BackupScheduler(plan, writer, time);
-        scheduler.thread = Optional.of(Threads.start("backup-calendar", scheduler::run));
+        scheduler.loop.startAfter(Trigger.event(() -> {
+            scheduler.findLastComplete();
+            Thread.sleep(INITIAL_DELAY);
+        }));
         return scheduler;
     }
 
@@ -77,17 +82,14 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
         this.time = time;
     }
 
-    private void run() throws InterruptedException {
-        findLastComplete();
-        Thread.sleep(INITIAL_DELAY);
-        while (true) {
-            Duration delay = FIRST_RETRY_DELAY;
-            while (!runIfDue()) {
-                Thread.sleep(delay);
-                delay = Collections.min(List.of(delay.multipliedBy(2), MAX_RETRY_DELAY));
-            }
-            Thread.sleep(CHECK_INTERVAL);
+    private Trigger runRound() throws InterruptedException {
+        if (runIfDue()) {
+            retryDelay = FIRST_RETRY_DELAY;
+            return Trigger.cadence(CHECK_INTERVAL);
         }
+        Trigger retry = Trigger.pause(retryDelay);
+        retryDelay = Collections.min(List.of(retryDelay.multipliedBy(2), MAX_RETRY_DELAY));
+        return retry;
     }
 
     private void findLastComplete() {
@@ -168,6 +170,6 @@ public final class BackupScheduler implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        thread.ifPresent(Thread::interrupt);
+        loop.stop();
     }
 }

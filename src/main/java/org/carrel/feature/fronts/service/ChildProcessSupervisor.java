@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.config.catalog.AppCatalog;
@@ -56,7 +57,9 @@ public final class ChildProcessSupervisor implements AutoCloseable {
     private final Set<Long> terminating = ConcurrentHashMap.newKeySet();
     private final LongAdder terminatedOnDisconnect = new LongAdder();
     private final LongAdder terminatedOnRequest = new LongAdder();
-    private final Thread thread;
+    private final Feed<View> updates;
+    private final Loop loop = Loop.of("agent children", CHECK_INTERVAL, this::runRound);
+    private long sweptNanos = System.nanoTime();
     private String lastError = "";
 
     /// Starts supervising.
@@ -66,7 +69,8 @@ public final class ChildProcessSupervisor implements AutoCloseable {
         this.agent = agent;
         this.appCatalog = appCatalog;
         this.clients = clients;
-        this.thread = Threads.start("agent children", this::run);
+        this.updates = agent.followSessions();
+        loop.start();
     }
 
     /// Returns a gauge that measures the resource usage of the running child processes.
@@ -84,24 +88,16 @@ public final class ChildProcessSupervisor implements AutoCloseable {
         return terminatedOnRequest.sum();
     }
 
-    private void run() throws InterruptedException {
-        long swept = System.nanoTime();
-        try (Feed<View> updates = agent.followSessions()) {
-            while (!updates.ended()) {
-                Thread.sleep(CHECK_INTERVAL);
-                try {
-                    List<ForkingSession> replicas = agent.forkingSessions();
-                    check(replicas);
-                    if (System.nanoTime() - swept > CLEANUP_INTERVAL.toNanos()) {
-                        cleanUp(replicas);
-                        swept = System.nanoTime();
-                    }
-                    if (replicas.isEmpty()) updates.next(IDLE_INTERVAL);
-                } catch (RuntimeException broken) {
-                    log.error("could not check child processes", broken);
-                }
-            }
+    private Trigger runRound() throws InterruptedException {
+        Thread.sleep(CHECK_INTERVAL);
+        if (updates.ended()) return Trigger.END;
+        List<ForkingSession> replicas = agent.forkingSessions();
+        check(replicas);
+        if (System.nanoTime() - sweptNanos > CLEANUP_INTERVAL.toNanos()) {
+            cleanUp(replicas);
+            sweptNanos = System.nanoTime();
         }
+        return replicas.isEmpty() ? updates.trigger(IDLE_INTERVAL) : Trigger.NOW;
     }
 
     private void check(List<ForkingSession> replicas) {
@@ -235,6 +231,7 @@ public final class ChildProcessSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
+        updates.close();
     }
 }

@@ -33,6 +33,7 @@ import java.util.function.Supplier;
 import org.carrel.auth.identity.ClientLogins;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.Loop;
+import org.carrel.base.LoopGuard;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.ServerKey;
 import org.carrel.cluster.view.Views;
@@ -81,6 +82,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
     private final Map<FrontSpec, String> lastErrors = new HashMap<>();
     private final BiConsumer<AppId, FrontCounts> onCountersCreated;
     private final Loop refreshes = Loop.onDemand("fronts", REFRESH_INTERVAL, this::refresh);
+    private final LoopGuard ticks = new LoopGuard("front-timeouts");
     private Optional<Loops> loops = Optional.empty();
 
     /// The dependencies for authenticating clients that are not trusted by IP address.
@@ -287,7 +289,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
                 epoll ? PersistentEpollHandler.of(EpollIoHandler.newFactory()) : NioIoHandler.newFactory());
         Loops started = new Loops(group, epoll);
         loops = Optional.of(started);
-        group.next().scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        group.next().scheduleAtFixedRate(() -> ticks.run(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         return started;
     }
 
@@ -307,6 +309,7 @@ public final class Fronts implements FrontTunnels, AutoCloseable {
     @Override
     public void close() {
         refreshes.close();
+        ticks.close();
         synchronized (this) {
             encrypted.values().forEach(FrontTlsPort::close);
             open.values().forEach(Front::close);

@@ -11,9 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,6 +47,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
 
     /// How long a move waits for the former home to be set aside. It is shorter than the timeout of that call.
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
 
     /// The archive of a home directory that is being sent to another node.
     private record HomeArchive(Owner user, NodeName to, OutgoingTransfer bytes) {}
@@ -63,8 +61,6 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     private final InstantSource time;
     private final Map<String, HomeArchive> homeArchives = new ConcurrentHashMap<>();
     private final Map<Owner, Move> moves = new LinkedHashMap<>();
-    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
-            task -> Thread.ofPlatform().daemon().name("home-watch").unstarted(task));
     private final Loop moveChecks = Loop.onDemand("home-moves", Duration.ofSeconds(5), () -> {
         cancelAbandonedMoves();
         return !homeArchives.isEmpty();
@@ -181,8 +177,9 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
 
     private void copy(Move move, HomeService source, AtomicLong bytes) throws IOException, InterruptedException {
         String archiveId = source.open(move.user(), homes.me()).orElseThrow(IOException::new);
-        var progress = scheduler.scheduleWithFixedDelay(
-                () -> updateMove(move, Move.State.COPYING, bytes.get(), ""), 500, 500, TimeUnit.MILLISECONDS);
+        Loop progress = Loop.every(
+                        "home-progress", PROGRESS_INTERVAL, () -> updateMove(move, Move.State.COPYING, bytes.get(), ""))
+                .start();
         try (IncomingArchive incomingArchive = new IncomingArchive(source, archiveId, bytes)) {
             files.unpack(move.user(), incomingArchive);
             incomingArchive.confirm();
@@ -190,7 +187,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
             cancelAt(source, archiveId);
             throw failed;
         } finally {
-            progress.cancel(false);
+            progress.stop();
         }
     }
 
@@ -408,7 +405,6 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     @Override
     public void close() {
         moveChecks.close();
-        scheduler.shutdownNow();
         homeArchives.values().forEach(archive -> archive.bytes().close());
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
@@ -59,7 +58,6 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
     private final Parts parts;
     private final StoredReplicas stored;
     private final Loop rounds;
-    private final AtomicBoolean isStarted = new AtomicBoolean();
     private final HomeProblems failures = new HomeProblems();
 
     /// When each home that may have changed is copied next.
@@ -85,7 +83,7 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
         parts.homes().onUse(user -> {
             if (!user.hasPersistentHome() || !isNeeded()) return;
             schedule(user);
-            if (!isStarted.getAndSet(true)) rounds.start();
+            rounds.start();
         });
     }
 
@@ -198,7 +196,6 @@ public final class LocalSnapshots implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        isStarted.set(true);
         rounds.close(Loop.SHORT_CLOSE_TIMEOUT);
     }
 }

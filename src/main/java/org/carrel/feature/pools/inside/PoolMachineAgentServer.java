@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.machine.SlotToken;
@@ -47,7 +49,8 @@ public final class PoolMachineAgentServer implements AutoCloseable {
     private final OwnershipFile file;
     private final Instant booted;
     private final HttpServer server;
-    private final Thread monitor = Threads.unstarted("inside", this::runMonitor);
+    private final Loop monitor = Loop.of("inside", TICK_INTERVAL, this::runRound);
+    private final CountDownLatch ended = new CountDownLatch(1);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private OwnershipFile.State state;
     private Instant lastInput = Instant.MIN;
@@ -87,15 +90,15 @@ public final class PoolMachineAgentServer implements AutoCloseable {
         return server.getAddress();
     }
 
-    private void runMonitor() throws InterruptedException {
+    private Trigger runRound() throws InterruptedException {
         try {
-            while (true) {
-                tick();
-                Thread.sleep(TICK_INTERVAL);
-            }
+            tick();
+            return Trigger.cadence(TICK_INTERVAL);
         } catch (IOException full) {
             log.error(
                     "could not write the file that records this machine's assigned user cause=\"{}\"", full.toString());
+            ended.countDown();
+            return Trigger.END;
         }
     }
 
@@ -119,7 +122,7 @@ public final class PoolMachineAgentServer implements AutoCloseable {
 
     /// Waits until the agent stops, which happens when the ownership record can no longer be written.
     public void awaitEnd() throws InterruptedException {
-        monitor.join();
+        ended.await();
     }
 
     public synchronized Ownership ownership() {
@@ -210,7 +213,8 @@ public final class PoolMachineAgentServer implements AutoCloseable {
 
     @Override
     public void close() {
-        monitor.interrupt();
+        monitor.stop();
+        ended.countDown();
         server.stop(0);
         threads.shutdownNow();
         threads.close();

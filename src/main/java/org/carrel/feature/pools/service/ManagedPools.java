@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
 import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineDetails;
@@ -51,7 +51,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
     private final PoolOverrides poolOverrides;
     private final InstantSource time;
     private final Map<String, Managed> pools = new TreeMap<>();
-    private volatile Optional<Thread> ticker = Optional.empty();
+    private final Loop ticker = Loop.every("pools", TICK_INTERVAL, this::tick);
 
     private record Managed(
             PoolRules settings,
@@ -107,19 +107,8 @@ public final class ManagedPools implements Pools, AutoCloseable {
 
     /// Starts the thread that calls `tick` periodically.
     public ManagedPools start() {
-        ticker = Optional.of(Threads.start("pools", this::run));
+        ticker.start();
         return this;
-    }
-
-    private void run() throws InterruptedException {
-        while (true) {
-            try {
-                tick();
-            } catch (RuntimeException broken) {
-                log.error("periodic pool check failed and will run again at the next interval", broken);
-            }
-            Thread.sleep(TICK_INTERVAL);
-        }
     }
 
     void tick() {
@@ -323,7 +312,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
 
     @Override
     public void close() {
-        ticker.ifPresent(Thread::interrupt);
+        ticker.stop();
         for (Managed pool : pools.values()) pool.manager().close();
     }
 }

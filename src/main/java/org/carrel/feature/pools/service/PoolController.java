@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
 import org.carrel.domain.machine.SlotToken;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineEngine;
@@ -75,6 +75,7 @@ final class PoolController implements AutoCloseable {
 
     private final Parts parts;
     private final BlockingQueue<Runnable> mailbox = new ArrayBlockingQueue<>(MAILBOX_CAPACITY);
+    private final Loop loop = Loop.continuous("pool-events", this::runNext);
     private final Semaphore calls = new Semaphore(MAX_CONCURRENT_CALLS);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicInteger pendingTasks = new AtomicInteger();
@@ -89,7 +90,7 @@ final class PoolController implements AutoCloseable {
         Instant now = parts.time().instant();
         PoolState state = PoolState.initial(parts.rules(), now.getEpochSecond(), month);
         this.snapshot = new Snapshot(parts.rules(), state, Map.of(), false);
-        threads.submit(Threads.untilInterrupted(this::run));
+        loop.start();
     }
 
     Snapshot snapshot() {
@@ -106,16 +107,12 @@ final class PoolController implements AutoCloseable {
         return pendingTasks.get() > 0;
     }
 
-    private void run() throws InterruptedException {
-        while (true) {
-            Runnable next = mailbox.take();
-            try {
-                next.run();
-            } catch (RuntimeException broken) {
-                log.error("unexpected error in the pool manager pool={}", name(), broken);
-            } finally {
-                pendingTasks.decrementAndGet();
-            }
+    private void runNext() throws InterruptedException {
+        Runnable next = mailbox.take();
+        try {
+            next.run();
+        } finally {
+            pendingTasks.decrementAndGet();
         }
     }
 
@@ -417,6 +414,7 @@ final class PoolController implements AutoCloseable {
 
     @Override
     public void close() {
+        loop.close();
         threads.shutdownNow();
         threads.close();
         pendingRequests.forEach(request -> request.given().cancel(false));

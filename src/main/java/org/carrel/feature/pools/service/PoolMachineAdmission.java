@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.MachinePath;
@@ -32,15 +33,12 @@ import org.carrel.session.access.Lease;
 import org.carrel.session.access.Machines;
 import org.carrel.session.access.SessionRoute;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Extends the access check for sessions to the cloud machines that are assigned to users.
 ///
 /// Each check asks the pool managers who owns the machine. Concurrent checks share one query. After the first
 /// successful check, this class also polls the managers every few seconds.
 public final class PoolMachineAdmission implements Admission, Machines, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(PoolMachineAdmission.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     /// How long a machine's cached owner stays valid while the pool manager does not respond. The period is short,
     /// because the machine may terminate and the cloud provider may reuse its address.
@@ -69,7 +67,7 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
     private final long startupGrace;
     private volatile BiPredicate<UserId, String> mayUsePool = (_, _) -> true;
     /// The thread that polls the pool managers. It starts when the first user is admitted.
-    private @Nullable Thread poller;
+    private final Loop poller = Loop.every("machines", POLL_INTERVAL, this::refresh);
     private volatile Snapshot snapshot =
             new Snapshot(Map.of(), Optional.empty(), false, OptionalLong.empty(), System.nanoTime());
     private final long opened = System.nanoTime();
@@ -140,7 +138,7 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
             InetSocketAddress web = new InetSocketAddress(address.getHost(), port(address));
             if (web.isUnresolved())
                 return new Verdict.Unreachable("could not resolve the address of the cloud machine: " + web);
-            startPoller();
+            poller.startAfter(Trigger.after(POLL_INTERVAL));
             return new Verdict.Open(
                     new SessionRoute.Rented(web), rules, List.of(), new MachineLease(accessRequest.session(), machine));
         } catch (IOException failure) {
@@ -274,28 +272,9 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
         };
     }
 
-    private synchronized void startPoller() {
-        if (poller == null) poller = Threads.start("machines", this::poll);
-    }
-
-    private void poll() throws InterruptedException {
-        boolean failing = false;
-        while (true) {
-            Thread.sleep(POLL_INTERVAL);
-            try {
-                refresh();
-                failing = false;
-            } catch (IOException | RuntimeException failure) {
-                if (!failing)
-                    log.warn("could not look up the owners of cloud machines cause=\"{}\"", failure.toString());
-                failing = true;
-            }
-        }
-    }
-
     @Override
-    public synchronized void close() {
-        if (poller != null) poller.interrupt();
+    public void close() {
+        poller.stop();
     }
 
     private final class MachineLease implements Lease {

@@ -17,7 +17,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -25,6 +24,7 @@ import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.base.Cadence;
+import org.carrel.base.Loop;
 import org.carrel.base.Threads;
 import org.carrel.cli.Formatting;
 import org.carrel.domain.session.End;
@@ -72,11 +72,10 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
     private final Set<Owner> measuring = new HashSet<>();
     private final BlockingQueue<Result> results = new ArrayBlockingQueue<>(MAX_MEASUREMENTS);
     private final Map<Owner, Alert> alerts = new ConcurrentHashMap<>();
-    private final AtomicBoolean isStarted = new AtomicBoolean();
 
-    /// This is a platform thread, because reading the free space blocks if a file server hangs.
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("disk-quotas").unstarted(Threads.untilInterrupted(this::run));
+    /// The loop has a platform thread, because reading the free space blocks if a file server hangs.
+    private final Loop loop = Loop.continuous("disk-quotas", this::check).onPlatformThread();
+    private final Cadence cadence = new Cadence();
 
     public DiskMonitor(Parts parts) {
         this.parts = parts;
@@ -84,20 +83,13 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
 
     /// Starts the thread, unless it has already been started.
     public void start() {
-        if (!isStarted.getAndSet(true)) thread.start();
+        loop.start();
     }
 
-    private void run() throws InterruptedException {
-        Cadence cadence = new Cadence();
-        while (true) {
-            Result result = results.poll(cadence.pause(TICK).toNanos(), TimeUnit.NANOSECONDS);
-            try {
-                if (result != null) apply(result);
-                startDueMeasurements();
-            } catch (RuntimeException bug) {
-                log.error("could not check disk quotas", bug);
-            }
-        }
+    private void check() throws InterruptedException {
+        Result result = results.poll(cadence.pause(TICK).toNanos(), TimeUnit.NANOSECONDS);
+        if (result != null) apply(result);
+        startDueMeasurements();
     }
 
     private void startDueMeasurements() {
@@ -182,7 +174,6 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
 
     @Override
     public void close() {
-        isStarted.set(true);
-        thread.interrupt();
+        loop.stop();
     }
 }

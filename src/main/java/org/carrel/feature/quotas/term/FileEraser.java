@@ -5,14 +5,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -73,9 +72,10 @@ public final class FileEraser implements AlertSource, StorageEraser, AutoCloseab
     private final FormerCopies disk;
     private final LastHomeNodes lastHomes;
     private final NodeName node;
-    private final Semaphore requests = new Semaphore(0);
-    private final AtomicBoolean isStarted = new AtomicBoolean();
-    private final Thread thread = Threads.unstarted("file-eraser", this::repeat);
+    private final AtomicBoolean hasNewRequest = new AtomicBoolean();
+    private final Loop loop =
+            Loop.of("file-eraser", MAX_PAUSE_WITH_ALERTS, this::runRound).startAfter(Trigger.REQUEST);
+    private long pauseMillis;
     private volatile List<Alert> alerts = List.of();
 
     public FileEraser(
@@ -98,8 +98,8 @@ public final class FileEraser implements AlertSource, StorageEraser, AutoCloseab
     }
 
     private void wake() {
-        requests.release();
-        if (!isStarted.getAndSet(true)) thread.start();
+        hasNewRequest.set(true);
+        loop.request();
     }
 
     /// Asks all nodes to delete the files of a removed account. This also works on a full disk.
@@ -121,16 +121,13 @@ public final class FileEraser implements AlertSource, StorageEraser, AutoCloseab
         archived.awaitReplication();
     }
 
-    private void repeat() throws InterruptedException {
-        long pauseMillis = MIN_PAUSE.toMillis();
-        while (true) {
-            Thread.sleep(MIN_PAUSE);
-            requests.drainPermits();
-            eraseAll();
-            if (!alerts.isEmpty()) pauseMillis = Math.min(pauseMillis, MAX_PAUSE_WITH_ALERTS.toMillis());
-            boolean isRequested = requests.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
-            pauseMillis = isRequested ? MIN_PAUSE.toMillis() : Math.min(2 * pauseMillis, MAX_PAUSE.toMillis());
-        }
+    private Trigger runRound() throws InterruptedException {
+        Thread.sleep(MIN_PAUSE);
+        if (hasNewRequest.getAndSet(false)) pauseMillis = 0;
+        eraseAll();
+        Duration maxPause = alerts.isEmpty() ? MAX_PAUSE : MAX_PAUSE_WITH_ALERTS;
+        pauseMillis = Math.clamp(2 * pauseMillis, MIN_PAUSE.toMillis(), maxPause.toMillis());
+        return Trigger.after(Duration.ofMillis(pauseMillis));
     }
 
     void eraseAll() throws InterruptedException {
@@ -216,7 +213,6 @@ public final class FileEraser implements AlertSource, StorageEraser, AutoCloseab
 
     @Override
     public void close() {
-        isStarted.set(true);
-        thread.interrupt();
+        loop.stop();
     }
 }

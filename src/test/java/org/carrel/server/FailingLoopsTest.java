@@ -1,0 +1,279 @@
+package org.carrel.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.ConcurrentModificationException;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.TokenAnswer;
+import org.carrel.api.TokenRequest;
+import org.carrel.auth.file.PasswordHash;
+import org.carrel.auth.file.UsersFileContent;
+import org.carrel.base.Closer;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
+import org.carrel.base.http.client.ServerAddress;
+import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.cluster.trust.ClusterName;
+import org.carrel.config.Settings;
+import org.carrel.config.SettingsFixture;
+import org.carrel.domain.user.UserId;
+import org.carrel.server.health.LoopAlerts;
+import org.carrel.support.Await;
+import org.carrel.support.FakeBatchEngine;
+import org.carrel.support.FreePort;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Throws exceptions into the loops of a running node, and reads the alerts as an administrator (ADR 104). The test
+/// finds the loops by reflection, so it covers a new loop without a change.
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class FailingLoopsTest {
+    private static final String PASSWORD = "a test password";
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final String SETTINGS = """
+    listen: 127.0.0.1:0
+    run-directory: run
+    sign-in: {file: ../users}
+    node: {name: %1$s, engine: %1$s, docker: {socket: none.sock}}
+    inside: {listen: "127.0.0.1:%2$d"}
+    cluster: {key: ../key, address: 127.0.0.1, mdns: off, port: %3$d, door: %4$d, peers: ["127.0.0.1:%5$d"]}
+    notify: {webhook: "http://127.0.0.1:%6$d/", webhook-alerts: true}
+    """;
+
+    private final Closer closer = new Closer();
+    private TestNode plain;
+    private TestNode withEngine;
+
+    private record TestNode(Server server, ApiClient admin, int insidePort) {
+        Set<String> failingLoops() throws IOException {
+            return admin.list(ApiProtocol.ALERTS, JsonNode.class).stream()
+                    .filter(alert -> alert.path("about").asText().equals("task"))
+                    .map(alert -> alert.path("what").asText().split("\"")[1])
+                    .collect(Collectors.toSet());
+        }
+
+        void awaitAlerts(Set<String> loops) throws Exception {
+            try {
+                Await.until("the alerts", () -> failingLoops().equals(loops));
+            } catch (AssertionError timeout) {
+                assertThat(failingLoops()).containsExactlyInAnyOrderElementsOf(loops);
+            }
+        }
+    }
+
+    @BeforeAll
+    void open(@TempDir Path directory) throws Exception {
+        ClusterKey.create(directory.resolve("key"), new ClusterName("test"), Instant.now());
+        Files.writeString(
+                directory.resolve("users"),
+                UsersFileContent.line(new UserId("ben"), PasswordHash.of(PASSWORD), Set.of("admin")));
+        int plainPort = FreePort.next();
+        int enginePort = FreePort.next();
+        plain = openNode(directory, "local", plainPort, enginePort);
+        withEngine = openNode(directory, "batch", enginePort, plainPort);
+    }
+
+    private TestNode openNode(Path directory, String name, int peerPort, int otherPort) throws Exception {
+        FeatureSet features = new FakeBatchEngine().features();
+        int insidePort = FreePort.next();
+        int webhookPort = closer.add(new ServerSocket(0, 0, LOOPBACK)).getLocalPort();
+        SettingsFixture file = new SettingsFixture(directory.resolve(name), features)
+                .file(SETTINGS.formatted(name, insidePort, FreePort.next(), peerPort, otherPort, webhookPort));
+        Settings settings = file.settings();
+        Server server = closer.add(new Server(
+                features,
+                settings,
+                file.configuration(),
+                features.kinds(false),
+                closer.add(PrivilegedStartup.ofOneUid(settings)),
+                Optional.of(ClusterKey.open(settings.cluster().key())),
+                List.of()));
+        server.gateway().accept();
+        ServerAddress address = new ServerAddress.Web(false, "localhost", server.port());
+        TokenAnswer token = ApiClient.withPassword(address, "ben", PASSWORD.toCharArray())
+                .post(ApiProtocol.TOKENS, new TokenRequest(List.of("admin"), null, null), TokenAnswer.class);
+        return new TestNode(server, ApiClient.withToken(address, token.token()), insidePort);
+    }
+
+    @AfterAll
+    void close() {
+        closer.close();
+    }
+
+    @Test
+    void every_loop_of_a_plain_node_survives_and_raises_an_alert() throws Exception {
+        assertThat(breakAndRepairLoops(plain, withEngine))
+                .contains("agent mailbox", "audit", "ended-logs-sweeper", "file-eraser", "load-history", "users-file");
+    }
+
+    @Test
+    void every_loop_of_a_node_with_an_engine_survives_and_raises_an_alert() throws Exception {
+        assertThat(breakAndRepairLoops(withEngine, plain)).contains("engine-cleaner", "inside-accept");
+    }
+
+    @Test
+    void the_timer_of_the_gateway_survives_and_raises_an_alert() throws Exception {
+        try (Socket _ = new Socket(LOOPBACK, plain.server.port())) {
+            List<Object> workers = find(plain.server, "GatewayWorker");
+            Await.until("a timer runs", () -> workers.stream().anyMatch(it -> get(it, "ticks") != null));
+            breakAndRepair(workers, "parts", "gateway-timeouts");
+        }
+    }
+
+    @Test
+    void the_timer_of_the_fronts_survives_and_raises_an_alert() throws Exception {
+        List<Object> fronts = find(plain.server, "Fronts");
+        var start = fronts.getFirst().getClass().getDeclaredMethod("startEventLoops");
+        start.setAccessible(true);
+        start.invoke(fronts.getFirst());
+        breakAndRepair(fronts, "open", "front-timeouts");
+    }
+
+    @Test
+    void the_membership_service_survives_and_raises_an_alert() throws Exception {
+        Await.until(
+                "the service runs", () -> !find(plain.server, "MembershipRun").isEmpty());
+        // This breaks the current run, and the field of the service breaks the following ones.
+        set(find(plain.server, "MembershipRun").getFirst(), "parts", null);
+        breakAndRepair(find(plain.server, "Membership"), "parts", "membership");
+    }
+
+    /// Clears a field that the loop reads. The alerts come from their source, because the gateway may be broken.
+    private void breakAndRepair(List<Object> owners, String field, String loop) throws Exception {
+        LoopAlerts alerts = (LoopAlerts) find(plain.server, "LoopAlerts").getFirst();
+        Object value = get(owners.getFirst(), field);
+        try {
+            for (Object owner : owners) set(owner, field, null);
+            Await.until(
+                    "an alert",
+                    () -> alerts.activeAlerts().stream()
+                            .anyMatch(it -> it.what().contains('"' + loop + '"')));
+        } finally {
+            for (Object owner : owners) set(owner, field, value);
+        }
+        plain.awaitAlerts(Set.of());
+    }
+
+    private static Set<String> breakAndRepairLoops(TestNode node, TestNode other) throws Exception {
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        Set<String> names = new TreeSet<>();
+        try {
+            for (Object found : find(node.server, "Loop"))
+                if (found instanceof Loop loop && !loop.isClosed()) {
+                    breakLoop(loop, node, isBroken);
+                    names.add((String) get(loop, "name"));
+                }
+            node.awaitAlerts(names);
+            assertThat(other.failingLoops()).isEmpty();
+        } finally {
+            isBroken.set(false);
+        }
+        node.awaitAlerts(Set.of());
+        return names;
+    }
+
+    /// Makes the rounds fail, and returns when the loop has run again after a failure.
+    private static void breakLoop(Loop loop, TestNode node, AtomicBoolean isBroken) throws Exception {
+        AtomicInteger failures = new AtomicInteger();
+        Object original = get(loop, "round");
+        set(loop, "retry", Trigger.event(() -> Thread.sleep(failures.get() < 2 ? 0 : 200)));
+        set(loop, "precondition", Trigger.NOW);
+        set(loop, "round", (Loop.Round) () -> {
+            failures.incrementAndGet();
+            if (isBroken.get()) throw new IllegalStateException("a planted bug");
+            set(loop, "round", original);
+            return Trigger.NOW;
+        });
+        loop.start().request();
+        Await.until(get(loop, "name") + " runs again after a failure", () -> {
+            if (failures.get() == 0) wake(loop, node);
+            return failures.get() > 1;
+        });
+    }
+
+    private static void wake(Loop loop, TestNode node) throws IOException {
+        // An interrupt would close the listening socket.
+        if (get(loop, "name").equals("inside-accept")) new Socket(LOOPBACK, node.insidePort).close();
+        else if (((Optional<?>) get(loop, "thread")).orElse(null) instanceof Thread thread
+                && thread.getState() != Thread.State.RUNNABLE) thread.interrupt();
+    }
+
+    /// Returns the instances of a class that can be reached through Carrel's objects and through collections.
+    private static List<Object> find(Object root, String className) throws IllegalAccessException {
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<Object> pending = new ArrayList<>(List.of(root));
+        while (!pending.isEmpty()) {
+            Object next = pending.removeLast();
+            // The watch service belongs to the whole JVM, and leads to other nodes.
+            if (next == null || next.getClass().getName().contains("DirectoryEvents") || !seen.add(next)) continue;
+            if (next.getClass().getName().startsWith("org.carrel.")) {
+                for (Field field : next.getClass().getDeclaredFields())
+                    if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible())
+                        pending.add(field.get(next));
+            } else if (next instanceof Optional<?> optional) optional.ifPresent(pending::add);
+            else if (next instanceof Collection<?> all) pending.addAll(copy(all));
+            else if (next instanceof Map<?, ?> map) pending.addAll(copy(map.values()));
+        }
+        return seen.stream()
+                .filter(it -> it.getClass().getSimpleName().equals(className))
+                .toList();
+    }
+
+    private static List<Object> copy(Collection<?> live) {
+        try {
+            return new ArrayList<>(live);
+        } catch (ConcurrentModificationException | IndexOutOfBoundsException changed) {
+            return copy(live);
+        }
+    }
+
+    private static Object get(Object owner, String name) {
+        try {
+            return field(owner, name).get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void set(Object owner, String name, Object value) {
+        try {
+            field(owner, name).set(owner, value);
+        } catch (ReflectiveOperationException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+}
