@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -199,6 +200,45 @@ class ArchitectureTest {
                         && !topLevelClassOf(type).equals(own)) used.add(topLevelClassOf(type));
         }
         assertThat(findCycles(uses)).isEmpty();
+    }
+
+    @Test
+    void only_one_class_starts_other_programs() throws IOException {
+        Map<String, String> reasons = Map.of(
+                "ChildProgram", "is the one way to start a program (ADR 103)",
+                "ChildApp", "starts the app in a pod or job, with only the JDK",
+                "AppProcesses", "signals the app in a pod or job, with only the JDK");
+        assertThat(callersOf("java/lang/(ProcessBuilder[.].*|Runtime[.]exec)")).hasSameElementsAs(reasons.keySet());
+    }
+
+    @Test
+    void only_the_listed_classes_start_a_program_without_a_deadline() throws IOException {
+        Map<String, String> reasons = Map.of(
+                "ChildProgram", "adds the deadline",
+                "Spawn", "starts sessions, which outlive Carrel",
+                "StarterProcess", "starts a helper that runs as long as Carrel",
+                "PamProcess", "starts a helper that runs as long as Carrel",
+                "UserProgram", "streams files of any size, and ends the program when the transfer ends",
+                "LocalCgroupWriter", "must not kill its script, which restores a session's limits",
+                "UpgradeCommand", "starts the next Carrel",
+                "DemoNodes", "starts other nodes",
+                "CrashRecoveryDemo", "starts a node",
+                "InsideTraining", "talks to the program while it runs");
+        assertThat(callersOf(".*/ChildProgram[.]start")).hasSameElementsAs(reasons.keySet());
+    }
+
+    /// Returns the simple names of the top-level classes that call a method.
+    /// @param method a pattern for names such as `java/lang/Runtime.exec`
+    private static Set<String> callersOf(String method) throws IOException {
+        Predicate<String> matches = Pattern.compile(method).asMatchPredicate();
+        Set<String> callers = new TreeSet<>();
+        for (ClassModel model : classes())
+            for (var entry : model.constantPool())
+                if (entry instanceof MethodRefEntry call
+                        && matches.test(call.owner().asInternalName() + "."
+                                + call.name().stringValue()))
+                    callers.add(topLevelClassOf(model.thisClass().asSymbol().displayName()));
+        return callers;
     }
 
     @Test

@@ -1,11 +1,14 @@
 package org.carrel.auth.pam;
 
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.carrel.base.child.ChildProgram;
 
 /// The command that runs the PAM helper's JVM under a supervising shell.
 public final class PamCommand {
@@ -23,7 +26,7 @@ public final class PamCommand {
 
     private PamCommand() {}
 
-    public static ProcessBuilder builder(PamService service, Duration timeout) {
+    public static ChildProgram program(PamService service, Duration timeout) {
         List<String> command = new ArrayList<>(List.of(
                 "/bin/sh",
                 "-c",
@@ -40,11 +43,11 @@ public final class PamCommand {
                 Long.toString(timeout.toMillis()),
                 service.name()));
         service.directory().map(Path::toString).ifPresent(command::add);
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().clear();
-        builder.environment().put("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
-        builder.environment().put("LC_ALL", "C.UTF-8");
-        return builder;
+        return ChildProgram.of(command)
+                .environment(Map::clear)
+                .variable("PATH", "/usr/sbin:/usr/bin:/sbin:/bin")
+                .variable("LC_ALL", "C.UTF-8")
+                .input(Redirect.PIPE);
     }
 
     /// Returns Carrel's own jar or class directory. The helper needs no library.

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.base.Threads;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.protocol.StarterMessages.Configuration;
 import org.carrel.launch.protocol.StarterWire;
 import org.carrel.launch.root.Directories;
@@ -41,10 +42,10 @@ public final class StarterProcess implements AutoCloseable {
     /// Launches the privileged starter and returns immediately, so that both JVMs initialize in parallel. The
     /// starter does nothing until `configure` sends its settings.
     public static StarterProcess start() throws IOException {
-        return start(StarterCommand.builder(System.getProperty("java.class.path"), StarterCommand.cacheOptions()));
+        return start(StarterCommand.program(System.getProperty("java.class.path"), StarterCommand.cacheOptions()));
     }
 
-    public static StarterProcess start(ProcessBuilder command) throws IOException {
+    public static StarterProcess start(ChildProgram command) throws IOException {
         return new StarterProcess(command.start());
     }
 

@@ -29,7 +29,7 @@ public final class StarterTraining {
         Directories directories = Directories.below(directory.resolve("s"), directory.resolve("r"));
         List<String> options = List.of("-XX:AOTCacheOutput=" + cache);
         StarterProcess starter =
-                StarterProcess.start(StarterCommand.builder(System.getProperty("java.class.path"), options));
+                StarterProcess.start(StarterCommand.program(System.getProperty("java.class.path"), options));
         starter.configure(directories, directory.resolve("uids"), 0, 0);
         try (ProcessLauncher launcher = starter.launcher(directories)) {
             starter.sleep().close();

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
@@ -15,6 +15,8 @@ import org.carrel.launch.storage.FormerCopies;
 /// Lists and deletes the `.aside.*` directories of a `HomesDirectory`.
 /// @param separateUids whether each user has a separate uid
 record AsideDirectories(HomesDirectory homes, boolean separateUids) implements FormerCopies {
+    private static final Duration DELETE_TIMEOUT = Duration.ofMinutes(1);
+
     /// No user can enter a directory that was set aside, so this process deletes it with its own rights. Giving it
     /// back to the user's uid would expose the files to a new user with the same name. `rm` follows no links.
     private static final String DELETE = "exec rm -rf --one-file-system -- \"$1\"";
@@ -68,9 +70,10 @@ record AsideDirectories(HomesDirectory homes, boolean separateUids) implements F
             throw new IOException("refused to delete " + directory + ", because it has not been set aside");
         List<String> command =
                 List.of("/bin/sh", "-c", separateUids ? DELETE : UNLOCK + DELETE, "carrel-erase", directory.toString());
-        try (UserProgram program = UserProgram.start(OptionalInt.empty(), command, Map.of())) {
-            program.awaitSuccess("could not delete " + directory);
-        }
+        UserProgram.describe(OptionalInt.empty(), command)
+                .named("deleting " + directory)
+                .run(DELETE_TIMEOUT)
+                .requireSuccess("could not delete " + directory);
         homes.forget(name);
     }
 }

@@ -2,7 +2,6 @@ package org.carrel.launch.root;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -10,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
 import org.carrel.domain.home.StoredCopy;
@@ -21,6 +22,9 @@ import org.carrel.launch.root.SessionDirectory.FileOwner;
 
 /// Works on the files of a writable group folder, which belong to many uids and can have any mode (docs/adr/0069).
 final class FolderFiles {
+    /// Enough to visit millions of files on a file server.
+    private static final Duration TIMEOUT = Duration.ofHours(12);
+
     /// The modes of files in a copy, for chmod(1). The folder's own uid owns them and must be able to read them.
     /// The group never gains a right.
     private static final String MODES = "u+rX,o-rwx,ug-s";
@@ -98,12 +102,12 @@ final class FolderFiles {
     /// Returns the disk space that the files use. `du` follows no links and opens no files.
     static long measure(Path directory) throws IOException {
         List<String> command = List.of("du", "--summarize", "--one-file-system", "--block-size=1", directory + "/");
-        try (UserProgram du = UserProgram.start(OptionalInt.empty(), command, Map.of())) {
-            // The exit status is ignored, because files may vanish while members work.
-            String total = new String(du.output().readAllBytes(), StandardCharsets.UTF_8).split("\t", 2)[0];
-            if (total.isEmpty()) throw new IOException("could not measure " + directory + ": " + du.errorOutput());
-            return Long.parseLong(total);
-        }
+        ChildProgram.Result du =
+                UserProgram.describe(OptionalInt.empty(), command).runAsIo(TIMEOUT);
+        // The exit status is ignored, because files may vanish while members work.
+        String total = du.output().split("\t", 2)[0];
+        if (total.isEmpty()) throw du.failure("could not measure " + directory);
+        return Long.parseLong(total);
     }
 
     /// Returns whether this process may confine a program to a directory. A container may forbid that.
@@ -130,14 +134,10 @@ final class FolderFiles {
 
     /// @return whether the program printed anything
     private static boolean run(OptionalInt uid, List<String> command) throws IOException {
-        try (UserProgram program = UserProgram.start(uid, command, Map.of())) {
-            // A large folder takes longer than `awaitSuccess` waits.
-            long printed = program.output().transferTo(OutputStream.nullOutputStream());
-            program.awaitSuccess("could not set the permissions in a group folder");
-            return printed > 0;
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for " + command.getFirst());
-        }
+        return !UserProgram.describe(uid, command)
+                .runAsIo(TIMEOUT)
+                .requireSuccess("could not set the permissions in a group folder")
+                .output()
+                .isEmpty();
     }
 }

@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.file.FileTimeouts;
@@ -189,8 +190,10 @@ final class GroupDirectories {
 
     /// Looks up the gid in all of the machine's sources, including LDAP. Source: getent(1), "Exit status".
     static boolean isSystemGroup(int gid) throws IOException {
-        int status =
-                SystemCommands.complete(List.of("getent", "group", Integer.toString(gid)), TIMEOUT, "looking up a gid");
+        int status = ChildProgram.isolated(List.of("getent", "group", Integer.toString(gid)))
+                .named("looking up a gid")
+                .runAsIo(TIMEOUT)
+                .status();
         if (status != 0 && status != 2) throw new IOException("could not look up the gid " + gid);
         return status == 0;
     }

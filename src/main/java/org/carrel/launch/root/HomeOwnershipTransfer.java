@@ -3,13 +3,16 @@ package org.carrel.launch.root;
 import static org.carrel.domain.Require.require;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
 import org.carrel.launch.root.SystemAccounts.Account;
@@ -17,6 +20,8 @@ import org.carrel.launch.root.SystemAccounts.Account;
 /// Changes the owner of a user's files after the settings have given the user a system account. Until then, the files
 /// belong to a uid that Carrel assigned. The transfer requires root, and the user must have no running session.
 public final class HomeOwnershipTransfer {
+    private static final Duration CHOWN_TIMEOUT = Duration.ofDays(1);
+
     private final SessionAccounts accounts;
     private final Path homes;
 
@@ -79,11 +84,12 @@ public final class HomeOwnershipTransfer {
     }
 
     private static void chown(Path files, String before, String account) throws IOException, InterruptedException {
-        int status = new ProcessBuilder(
-                        "chown", "--recursive", "--no-dereference", "-P", "--from=" + before, account, files.toString())
-                .inheritIO()
-                .start()
-                .waitFor();
+        List<String> command = List.of(
+                "chown", "--recursive", "--no-dereference", "-P", "--from=" + before, account, files.toString());
+        int status = ChildProgram.of(command)
+                .errors(Redirect.INHERIT)
+                .run(CHOWN_TIMEOUT)
+                .status();
         if (status != 0)
             throw new IOException("could not change the owner of some of the files in " + files + " to " + account);
     }

@@ -2,6 +2,7 @@ package org.carrel.launch.root;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.domain.machine.MemoryUse;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.Cgroup;
@@ -139,11 +141,12 @@ final class LocalCgroupWriter implements CgroupWriter {
     }
 
     private static boolean runScript(String script, Cgroup cgroup, long argument) throws IOException {
-        Process shell = SystemCommands.builder(
+        // The script is never killed, because it must restore the limits.
+        Process shell = ChildProgram.isolated(
                         List.of("setsid", "sh", "-c", script, "carrel-memory", Long.toString(argument)))
-                .directory(cgroup.directory().toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .directory(cgroup.directory())
+                .mergeErrors()
+                .output(Redirect.DISCARD)
                 .start();
         try {
             int status = shell.waitFor(SCRIPT_TIMEOUT) ? shell.exitValue() : -1;

@@ -1,19 +1,17 @@
 package org.carrel.launch.root;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.carrel.base.child.ChildProgram;
 
 /// Runs nft(8) on tables of the family `inet`, which covers IPv4 and IPv6.
 final class Nftables {
-    private static final int TIMEOUT_SECONDS = 5;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_OUTPUT_BYTES = 1 << 20;
     private static final String TABLE_LINE = "table inet ";
 
@@ -47,33 +45,27 @@ final class Nftables {
     }
 
     private static String run(String input, String... arguments) throws IOException {
-        Process nft = SystemCommands.builder(Stream.concat(Stream.of(program()), Stream.of(arguments))
-                        .toList())
-                .redirectErrorStream(true)
-                .start();
-        var status = nft.onExit()
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .thenApply(Process::exitValue)
-                .exceptionally(_ -> {
-                    nft.toHandle().destroyForcibly();
-                    return -1;
-                });
-        try (OutputStream in = nft.getOutputStream()) {
-            in.write(input.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException exitedEarly) {
-            // The output has the reason.
-        }
-        try (InputStream out = nft.getInputStream()) {
-            String output = new String(out.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
-            if (status.join() == 0) return output;
-            if (status.join() < 0) throw new IOException("nft did not finish within " + TIMEOUT_SECONDS + " seconds");
-            throw new IOException("nft failed (" + output.lines().findFirst().orElse("no output")
-                    + "); Carrel needs the capability CAP_NET_ADMIN, and a kernel with nftables and conntrack labels");
+        List<String> command =
+                Stream.concat(Stream.of(program()), Stream.of(arguments)).toList();
+        // The cleanup after an interrupted start must still update the rules.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            ChildProgram.Result nft = ChildProgram.isolated(command)
+                    .input(input)
+                    .mergeErrors()
+                    .maxOutputBytes(MAX_OUTPUT_BYTES)
+                    .runAsIo(TIMEOUT);
+            if (nft.status() == 0) return nft.output();
+            throw new IOException(
+                    "nft failed (" + nft.output().lines().findFirst().orElse("no output")
+                            + "); Carrel needs the capability CAP_NET_ADMIN, and a kernel with nftables and conntrack labels");
+        } finally {
+            if (wasInterrupted) Thread.currentThread().interrupt();
         }
     }
 
     private static String program() throws IOException {
-        return Stream.of(Spawn.PATH.split(":"))
+        return Stream.of(ChildProgram.SYSTEM_PATH.split(":"))
                 .map(directory -> Path.of(directory, "nft"))
                 .filter(Files::isExecutable)
                 .findFirst()

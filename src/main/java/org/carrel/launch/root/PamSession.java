@@ -3,7 +3,6 @@ package org.carrel.launch.root;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.root.SystemAccounts.Account;
 
 /// Runs a system account's command inside a PAM session, as a login does. The wrapper script `pam/session.py` opens the
@@ -72,23 +72,16 @@ public record PamSession(String service, Account account) {
         if (problem.isPresent()) return problem;
         List<String> noOpCommand = new ArrayList<>(Spawn.dropTo(account.uid(), account.gid(), "--keep-groups"));
         noOpCommand.addAll(List.of("/usr/bin/env", "-i", VARIABLES_PLACEHOLDER, "/bin/true"));
-        Process trial = SystemCommands.builder(command(List.of()))
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try {
-            try (Writer input = trial.outputWriter(StandardCharsets.UTF_8)) {
-                input.write(input(noOpCommand));
-            }
-            String errorOutput = StartErrors.of(trial.getErrorStream()).awaitOutput(TIMEOUT);
-            return trial.waitFor() == 0
-                    ? Optional.empty()
-                    : errorOutput
-                            .lines()
-                            .reduce((first, second) -> second)
-                            .or(() -> Optional.of("the PAM session check failed without an error message"));
-        } finally {
-            trial.destroyForcibly();
-        }
+        ChildProgram.Result trial = ChildProgram.isolated(command(List.of()))
+                .named("the PAM session check")
+                .input(input(noOpCommand))
+                .run(TIMEOUT);
+        if (trial.status() == 0) return Optional.empty();
+        return trial.errors()
+                .strip()
+                .lines()
+                .reduce((first, second) -> second)
+                .or(() -> Optional.of("the PAM session check failed without an error message"));
     }
 
     private static String program() {

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.child.ChildProgram;
+import org.carrel.base.child.ChildTimeoutException;
 import org.carrel.launch.root.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,20 +97,27 @@ final class PasswdOverlay {
             if (Files.notExists(own)) return;
             write(session, file, PasswdFiles.refresh(Files.readString(own, StandardCharsets.ISO_8859_1), read(file)));
         }
-        int status = SystemCommands.run(
-                List.of(
-                        "nsenter",
-                        "--mount=/proc/" + leader + "/ns/mnt",
-                        "/bin/sh",
-                        "-c",
-                        REMOUNT_SCRIPT,
-                        "carrel-names",
-                        session.directory().toString(),
-                        etc.toString(),
-                        hostNamespace.get()),
-                TIMEOUT);
+        int status = run(List.of(
+                "nsenter",
+                "--mount=/proc/" + leader + "/ns/mnt",
+                "/bin/sh",
+                "-c",
+                REMOUNT_SCRIPT,
+                "carrel-names",
+                session.directory().toString(),
+                etc.toString(),
+                hostNamespace.get()));
         if (status != 0)
             log.warn("could not update the passwd and group files inside a session pid={} status={}", leader, status);
+    }
+
+    /// @return the exit status, or -1 after a timeout, because a session also works without the overlay
+    private static int run(List<String> command) throws IOException, InterruptedException {
+        try {
+            return ChildProgram.isolated(command).run(TIMEOUT).status();
+        } catch (ChildTimeoutException _) {
+            return -1;
+        }
     }
 
     private boolean isMounted(long leader) {
@@ -124,7 +133,7 @@ final class PasswdOverlay {
             List<String> trial = new ArrayList<>(NAMESPACE);
             String file = etc.resolve(PASSWD).toString();
             trial.addAll(List.of("mount", "--bind", file, file));
-            possible = Optional.of(SystemCommands.run(trial, TIMEOUT) == 0);
+            possible = Optional.of(run(trial) == 0);
             if (!possible.get())
                 log.info("this machine does not allow bind mounts, so programs inside"
                         + " sessions will show numeric uids instead of user names");

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.LocalProcesses.Activity;
 import org.carrel.launch.Signal;
 import org.carrel.launch.WorkspaceScript;
@@ -45,8 +46,7 @@ public final class RSessions {
     private static final Path DEFAULT_INSTALLATION = Path.of("/usr/lib/rstudio-server/bin");
     private static final int MAX_INSTALLATIONS = 16;
     private static final int MAX_TREE_SIZE = 1_000;
-    private static final String READ_TIMEOUT_SECONDS = "5";
-    private static final int MAX_READ_BYTES = 64 << 10;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final String DATA_HOME = ".local/share/rstudio";
     private static final String FILES = DATA_HOME + "/sessions/active";
     private static final String READ_PROPERTIES_SCRIPT = """
@@ -238,22 +238,17 @@ public final class RSessions {
     }
 
     private List<String> runAs(Account account, String script, String... arguments) throws IOException {
-        // The timeout prevents a hang if the user has replaced a file with a named pipe.
-        List<String> command = new ArrayList<>(List.of("/usr/bin/timeout", "-k", "1", READ_TIMEOUT_SECONDS));
+        List<String> command = new ArrayList<>();
         if (separateUids) command.addAll(Spawn.dropTo(account.uid(), account.gid()));
         command.addAll(List.of("/bin/sh", "-c", script, "carrel-look"));
         command.addAll(List.of(arguments));
-        Process process = SystemCommands.builder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .redirectInput(Path.of("/dev/null").toFile())
-                .start();
-        try (var output = process.getInputStream()) {
-            return new String(output.readNBytes(MAX_READ_BYTES), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList();
-        } finally {
-            process.destroyForcibly();
-        }
+        // The timeout prevents a hang if the user has replaced a file with a named pipe.
+        return ChildProgram.isolated(command)
+                .named("accessing RStudio's files")
+                .runAsIo(READ_TIMEOUT)
+                .output()
+                .lines()
+                .toList();
     }
 
     /// Returns the activity of an account's most recently used R session. Only sessions whose status files say that

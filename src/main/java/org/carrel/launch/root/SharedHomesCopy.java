@@ -1,12 +1,11 @@
 package org.carrel.launch.root;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.Durable;
 import org.carrel.base.file.FileModes;
@@ -26,6 +26,8 @@ public final class SharedHomesCopy {
     /// Shared homes have no replicas or snapshots, so nothing would ever delete them there.
     private static final List<String> EXCLUDED = List.of(".replica.", ".arriving.", "lost+found");
     private static final int MAX_OUTPUT_BYTES = 1000;
+    /// Copying many terabytes takes days, and an administrator watches the command.
+    private static final Duration TIMEOUT = Duration.ofDays(30);
 
     private final Directories local;
     private final Path target;
@@ -165,21 +167,15 @@ public final class SharedHomesCopy {
                     List.of("--exclude=/" + prefix + "*", "--exclude=/" + HomeLabels.DIRECTORY + "/" + prefix + "*"));
         command.addAll(List.of(options));
         command.addAll(List.of(source() + "/", copy + "/"));
-        Process rsync =
-                SystemCommands.builder(command).redirectErrorStream(true).start();
-        try (InputStream output = rsync.getInputStream()) {
-            String line = new String(output.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8)
-                    .lines()
-                    .findFirst()
-                    .orElse("");
-            output.transferTo(OutputStream.nullOutputStream());
-            if (rsync.waitFor() != 0)
-                throw new IOException("could not copy the home directories (" + line + "); fix the cause, and run the"
-                        + " command again");
-            return line;
-        } finally {
-            rsync.destroy();
-        }
+        ChildProgram.Result rsync = ChildProgram.isolated(command)
+                .mergeErrors()
+                .maxOutputBytes(MAX_OUTPUT_BYTES)
+                .run(TIMEOUT);
+        String line = rsync.output().lines().findFirst().orElse("");
+        if (rsync.status() != 0)
+            throw new IOException(
+                    "could not copy the home directories (" + line + "); fix the cause, and run the command again");
+        return line;
     }
 
     private static List<String> names(Path directory) throws IOException {

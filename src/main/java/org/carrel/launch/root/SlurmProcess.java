@@ -1,19 +1,11 @@
 package org.carrel.launch.root;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.carrel.base.Threads;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.protocol.SlurmCommand;
 import org.carrel.launch.protocol.SlurmRunner;
 import org.carrel.launch.protocol.SlurmRunner.Output;
@@ -25,7 +17,6 @@ public final class SlurmProcess {
     private static final int MAX_QUEUE_BYTES = 16 << 20;
     /// The starter has little memory.
     private static final int MAX_USER_BYTES = 2 << 20;
-    private static final int MAX_ERROR_BYTES = 4096;
 
     private SlurmProcess() {}
 
@@ -47,52 +38,19 @@ public final class SlurmProcess {
 
     static Output run(List<String> argv, String input, Map<String, String> environment, int maxBytes)
             throws IOException, InterruptedException {
+        // Only timeout(1) can end the command after this process has been killed.
         List<String> command = new ArrayList<>(
                 List.of("timeout", "--kill-after=1", Long.toString(SlurmRunner.TIMEOUT.toSeconds() - 1)));
         command.addAll(argv);
-        ProcessBuilder builder = SystemCommands.builder(command);
-        builder.environment().putAll(environment);
-        // Slurm prints times without a zone.
-        builder.environment().put("TZ", "UTC");
-        Process process = builder.start();
-        try {
-            Future<byte[]> output = read(process.getInputStream(), maxBytes + 1);
-            Future<byte[]> errors = read(process.getErrorStream(), MAX_ERROR_BYTES);
-            Threads.startDaemon("slurm-input", () -> write(process, input));
-            if (!process.waitFor(SlurmRunner.TIMEOUT.plusSeconds(5)))
-                throw new IOException("a Slurm command timed out");
-            byte[] text = output.get(5, TimeUnit.SECONDS);
-            if (text.length > maxBytes)
-                throw new IOException("a Slurm command printed more than " + maxBytes + " bytes");
-            return new Output(
-                    process.exitValue(),
-                    new String(text, StandardCharsets.UTF_8),
-                    new String(errors.get(5, TimeUnit.SECONDS), StandardCharsets.UTF_8));
-        } catch (ExecutionException | TimeoutException unread) {
-            throw new IOException("could not read the output of a Slurm command", unread);
-        } finally {
-            process.toHandle().destroy();
-        }
-    }
-
-    /// Uses a platform thread, because reading from a pipe can block all virtual threads.
-    private static Future<byte[]> read(InputStream stream, int maxBytes) {
-        FutureTask<byte[]> task = new FutureTask<>(() -> {
-            try (stream) {
-                byte[] first = stream.readNBytes(maxBytes);
-                stream.transferTo(OutputStream.nullOutputStream());
-                return first;
-            }
-        });
-        Threads.startDaemon("slurm-output", task::run);
-        return task;
-    }
-
-    private static void write(Process process, String input) {
-        try (OutputStream stream = process.getOutputStream()) {
-            stream.write(input.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException _) {
-            // The command exited early, and its status and error output say why.
-        }
+        ChildProgram.Result result = ChildProgram.isolated(command)
+                .named("a Slurm command")
+                .environment(all -> all.putAll(environment))
+                // Slurm prints times without a zone.
+                .variable("TZ", "UTC")
+                .input(input)
+                .maxOutputBytes(maxBytes)
+                .run(SlurmRunner.TIMEOUT.plusSeconds(5));
+        if (result.isTruncated()) throw new IOException("a Slurm command printed more than " + maxBytes + " bytes");
+        return new Output(result.status(), result.output(), result.errors());
     }
 }

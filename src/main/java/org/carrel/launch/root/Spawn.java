@@ -2,6 +2,7 @@ package org.carrel.launch.root;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.MemoryRules;
 import org.carrel.launch.PortRelay;
@@ -42,8 +44,6 @@ record Spawn(
         Optional<PamSession> pam,
         Cgroups.Enrollment enrollment,
         List<Integer> folderGids) {
-    static final String PATH = "/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin";
-
     private static final Logger log = LoggerFactory.getLogger(Spawn.class);
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
@@ -115,17 +115,12 @@ record Spawn(
                     .writeInput(PamSession.input(sessionCommand()))
                     .toFile();
         } else command.addAll(sessionCommand());
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.redirectInput(input);
-        builder.redirectOutput(
-                ProcessBuilder.Redirect.appendTo(sessionDirectory.log().toFile()));
-        builder.directory(new File("/"));
         // The requested environment variables are set only after privileges have been dropped.
-        Map<String, String> before = builder.environment();
-        before.clear();
-        before.put("PATH", PATH);
-        before.put(ProcessSpec.MARKER, job.id().value());
-        Process process = builder.start();
+        Process process = ChildProgram.isolated(command)
+                .variable(ProcessSpec.MARKER, job.id().value())
+                .input(Redirect.from(input))
+                .output(Redirect.appendTo(sessionDirectory.log().toFile()))
+                .start();
         if (pam.isPresent()) Files.deleteIfExists(input.toPath());
         long start = Proc.stat(process.pid()).map(ProcStat::start).orElse(0L);
         SessionLeader identity = new SessionLeader(job.id(), process.pid(), start, boot, account.uid());
@@ -218,7 +213,7 @@ record Spawn(
     /// Returns the default environment, which PAM and the login shell may change.
     private Map<String, String> defaultEnvironment() {
         Map<String, String> environment = new TreeMap<>();
-        environment.put("PATH", PATH);
+        environment.put("PATH", ChildProgram.SYSTEM_PATH);
         environment.put("HOME", account.home().toString());
         environment.put("USER", account.name());
         environment.put("LOGNAME", account.name());

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.carrel.base.child.ChildProgram;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,10 @@ final class StaleDirectoryCleaner {
         if (!hasStaleDirectories(directory, names[1])) return;
         List<String> command = new ArrayList<>(runAs);
         command.addAll(List.of("/bin/sh", "-c", REMOVE_SCRIPT, "carrel-sweep", directory.toString(), names[1]));
-        int status = SystemCommands.complete(command, TIMEOUT, "cleaning up " + directory);
+        int status = ChildProgram.isolated(command)
+                .named("cleaning up " + directory)
+                .runAsIo(TIMEOUT)
+                .status();
         if (status != 0) log.warn("could not clean up temporary files directory={} status={}", directory, status);
     }
 

@@ -1,8 +1,10 @@
 package org.carrel.launch.root;
 
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.carrel.base.child.ChildProgram;
 
 /// The command that runs the privileged starter's JVM under a supervising shell. The shell keeps running as root,
 /// because Carrel drops root privileges and could not start the JVM again.
@@ -79,7 +81,7 @@ public final class StarterCommand {
 
     /// @param classPath Carrel's class path, of which the starter receives only the part that it needs
     /// @param options additional JVM options
-    public static ProcessBuilder builder(String classPath, List<String> options) {
+    public static ChildProgram program(String classPath, List<String> options) {
         List<String> command =
                 new ArrayList<>(List.of("/usr/bin/setsid", "/bin/sh", "-c", SUPERVISOR_SCRIPT, "carrel-starter"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -88,14 +90,13 @@ public final class StarterCommand {
         command.addAll(List.of("-cp", neededPart(classPath)));
         // The starter's output passes through this process, because a hot restart can change this process's output
         // streams.
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        String zone = System.getenv("TZ");
-        builder.environment().clear();
-        builder.environment().put("PATH", Spawn.PATH);
-        if (zone != null) builder.environment().put("TZ", zone);
-        builder.environment().put("LC_ALL", locale());
-        builder.environment().put("MALLOC_ARENA_MAX", "1");
-        return builder;
+        return ChildProgram.of(command)
+                .mergeErrors()
+                .input(Redirect.PIPE)
+                .environment(all -> all.keySet().removeIf(name -> !name.equals("TZ")))
+                .variable("PATH", ChildProgram.SYSTEM_PATH)
+                .variable("LC_ALL", locale())
+                .variable("MALLOC_ARENA_MAX", "1");
     }
 
     /// Carrel's own code is either the first jar or a directory.

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertType;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.base.file.WriteFault;
@@ -99,7 +100,11 @@ public final class StorageTrial {
         List<String> command = new ArrayList<>(List.of("/usr/bin/env", "--chdir=" + file.getParent()));
         command.addAll(Spawn.dropTo(UID, UID, "--groups=" + GID));
         command.addAll(List.of("/bin/sh", "-c", ": >>" + file.getFileName()));
-        return SystemCommands.complete(command, TIMEOUT, "writing to " + directory) == 0
+        int status = ChildProgram.isolated(command)
+                .named("writing to " + directory)
+                .runAsIo(TIMEOUT)
+                .status();
+        return status == 0
                 ? Optional.empty()
                 : Optional.of(new Failure(directory, GROUPS_IGNORED, "permission denied"));
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.base.child.ChildProgram;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.MemoryRules;
@@ -95,7 +96,10 @@ record SystemdScopes(Path group, Optional<Path> user) {
     void limitSlice(String slice, long bytes) throws IOException {
         List<String> arguments = command("systemctl");
         arguments.addAll(List.of("set-property", "--runtime", "--no-ask-password", slice, "MemoryMax=" + bytes));
-        int status = SystemCommands.complete(arguments, TIMEOUT, "limiting " + slice);
+        int status = ChildProgram.isolated(arguments)
+                .named("limiting " + slice)
+                .runAsIo(TIMEOUT)
+                .status();
         if (status != 0) throw new IOException("`systemctl set-property` failed with status " + status);
     }
 

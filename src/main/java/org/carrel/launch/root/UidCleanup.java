@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.carrel.base.child.ChildProgram;
 
 /// Prepares a uid for reuse. The cleanup kills the uid's remaining processes, and deletes the uid's files in
 /// world-writable directories such as `/tmp`.
@@ -27,7 +28,10 @@ final class UidCleanup {
             throw new IOException("uid " + uid + " is not one of the uids that Carrel uses for sessions");
         List<String> command = new ArrayList<>(Spawn.dropTo(uid));
         command.addAll(List.of("/bin/sh", "-c", REMOVE_SCRIPT, "carrel-traces", Integer.toString(uid)));
-        int status = SystemCommands.complete(command, TIMEOUT, "removing the temporary files of uid " + uid);
+        int status = ChildProgram.isolated(command)
+                .named("removing the temporary files of uid " + uid)
+                .runAsIo(TIMEOUT)
+                .status();
         if (status != 0) throw new IOException("could not remove the temporary files of uid " + uid + "; check /tmp");
     }
 }

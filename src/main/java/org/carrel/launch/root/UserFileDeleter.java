@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.carrel.base.child.ChildProgram;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,10 @@ record UserFileDeleter(boolean separateUids) {
                 "find \"$1\" -xdev -mindepth 1 -delete 2>/dev/null && exit 0; chmod -R u+rwx \"$1\"; exec find \"$1\" -xdev -mindepth 1 -delete",
                 "carrel-empty",
                 directory.toString()));
-        int status = SystemCommands.complete(command, DELETE_TIMEOUT, "deleting the contents of " + directory);
+        int status = ChildProgram.isolated(command)
+                .named("deleting the contents of " + directory)
+                .runAsIo(DELETE_TIMEOUT)
+                .status();
         if (status != 0) log.warn("could not delete directory contents path={} status={}", directory, status);
     }
 }

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.carrel.base.child.ChildProgram;
 
 /// An external program, such as tar, that accesses a user's files with that user's privileges. If the program ran as
 /// root, the user could exploit it with specially prepared files.
@@ -56,14 +58,23 @@ final class UserProgram implements AutoCloseable {
     static UserProgram start(
             OptionalInt uid, List<String> program, Map<String, String> environment, Consumer<String> errorLines)
             throws IOException {
+        Process process = describe(uid, program)
+                .environment(all -> all.putAll(environment))
+                .input(Redirect.PIPE)
+                .start();
+        return new UserProgram(nameOf(program), process, errorLines);
+    }
+
+    /// Describes a program that needs no stream of input, so that the caller can run it with a deadline.
+    static ChildProgram describe(OptionalInt uid, List<String> program) {
         List<String> command = new ArrayList<>(List.of("nice", "-n", "10"));
         if (uid.isPresent()) command.addAll(Spawn.dropTo(uid.getAsInt()));
         command.addAll(program);
-        ProcessBuilder builder = SystemCommands.builder(command);
-        builder.environment().put("LC_ALL", "C.UTF-8");
-        builder.environment().putAll(environment);
+        return ChildProgram.isolated(command).named(nameOf(program)).variable("LC_ALL", "C.UTF-8");
+    }
 
-        return new UserProgram(Path.of(program.getFirst()).getFileName().toString(), builder.start(), errorLines);
+    private static String nameOf(List<String> program) {
+        return Path.of(program.getFirst()).getFileName().toString();
     }
 
     private void readErrors(Consumer<String> errorLines) {
@@ -148,14 +159,10 @@ final class UserProgram implements AutoCloseable {
         }
     }
 
-    /// Sends SIGKILL if the program does not exit within the timeout. Unlike `kill`, this method leaves the pipes open,
-    /// because closing them blocks while another thread writes to a hung program.
+    /// Sends SIGKILL if the program does not exit within the timeout. Unlike `close`, this method leaves the pipes
+    /// open, because closing them blocks while another thread writes to a hung program.
     void killAfter(Duration timeout) throws InterruptedException {
         if (timeout.isZero() || !process.waitFor(timeout)) process.toHandle().destroyForcibly();
-    }
-
-    void kill() {
-        process.destroyForcibly();
     }
 
     /// Returns the first lines of the program's standard error, joined into one line.
@@ -179,7 +186,7 @@ final class UserProgram implements AutoCloseable {
     /// any files.
     @Override
     public void close() {
-        kill();
+        process.destroyForcibly();
         try {
             process.waitFor(KILL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {

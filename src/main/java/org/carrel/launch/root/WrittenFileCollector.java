@@ -7,11 +7,9 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.carrel.launch.WorkingCopyRules;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// @param gateway the system user who must be able to read the result
 record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gateway) {
     private static final Logger log = LoggerFactory.getLogger(WrittenFileCollector.class);
-    private static final int TIMEOUT_SECONDS = 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int MAX_NAMES = 50;
     /// A size limit that even an empty file exceeds, so that only file names are collected.
     private static final int NO_CONTENT = -1;
@@ -56,12 +54,8 @@ record WrittenFileCollector(boolean separateUids, SessionDirectory.FileOwner gat
     }
 
     private void run(List<String> command, int uid, OutputStream to) throws IOException, InterruptedException {
-        try (UserProgram collector =
-                UserProgram.start(separateUids ? OptionalInt.of(uid) : OptionalInt.empty(), command, Map.of())) {
-            CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(collector::kill);
-            collector.output().transferTo(to);
-            collector.awaitSuccess("could not read the working copy");
-        }
+        UserProgram.describe(separateUids ? OptionalInt.of(uid) : OptionalInt.empty(), command).stream(TIMEOUT, to)
+                .requireSuccess("could not read the working copy");
     }
 
     private void save(SessionDirectory session, Content content) throws IOException, InterruptedException {

@@ -53,7 +53,7 @@ class StarterSleepTest {
         Directories directories = Directories.below(temporary.resolve("state"), temporary.resolve("run"));
         Path workingDirectory = Files.createDirectory(temporary.resolve("installation"));
         starter = StarterProcess.start(
-                StarterCommand.builder(jar + ":" + classPath[1], List.of()).directory(workingDirectory.toFile()));
+                StarterCommand.program(jar + ":" + classPath[1], List.of()).directory(workingDirectory));
         starter.configure(directories, temporary.resolve("state/uids"), 0, 0);
         return starter.launcher(directories);
     }

@@ -52,7 +52,7 @@ public final class PamProcess implements AutoCloseable {
     /// @param timeout how long the PAM modules may take for each request
     static PamProcess open(PamService service, Duration timeout) throws IOException {
         PamProcess process =
-                new PamProcess(service, PamCommand.builder(service, timeout).start(), timeout.plus(QUEUE_TIMEOUT));
+                new PamProcess(service, PamCommand.program(service, timeout).start(), timeout.plus(QUEUE_TIMEOUT));
         Thread.ofPlatform().daemon().name("pam-answers").start(process::readResponses);
         // The helper's errors are forwarded through this process, because a hot restart can replace this process's
         // output streams.
