@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.launch.RSessionProperties;
 import org.carrel.launch.Signal;
 import org.carrel.launch.WorkspaceScript;
 import org.carrel.launch.protocol.RSession;

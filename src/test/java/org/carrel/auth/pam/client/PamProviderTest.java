@@ -246,4 +246,16 @@ class PamProviderTest extends AuthenticatorContract {
                                 it -> assertThat(it.reason()).contains("process exited"));
         }
     }
+
+    @Test
+    void the_helper_has_no_library_on_its_class_path() throws Exception {
+        Path command = directory.resolve("command");
+        Path script = Files.writeString(directory.resolve("report"), "/bin/cat /proc/$PPID/cmdline >" + command);
+        PamService service = service("reporting", "auth required pam_exec.so quiet /bin/sh " + script + "\n");
+        try (PamProcess reporting = PamProcess.open(service)) {
+            providerFor(reporting).authenticate(new Credentials(ACCOUNT, PASSWORD));
+        }
+        assertThat(Files.readString(command).split("\0"))
+                .containsSequence("-cp", Path.of("target/classes").toRealPath().toString());
+    }
 }

@@ -1,4 +1,4 @@
-package org.carrel.launch.root;
+package org.carrel.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package org.carrel.launch.root;
+package org.carrel.launch;
 
 import java.time.DateTimeException;
 import java.time.Duration;
