@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 
 /// Reads the `accounts` setting, which maps Carrel users to Linux accounts.
 final class AccountReader {
-    private static final String KEY = "accounts";
 
     private AccountReader() {}
 
     /// Returns the mapping. If the setting is invalid, records an error in the section and returns empty.
-    static Optional<SystemAccountMapping> read(SectionReader section) {
-        Map<String, String> accounts = section.stringMap(KEY);
+    static Optional<SystemAccountMapping> read(SectionReader section, Setting<Map<String, String>> key) {
+        Map<String, String> accounts = section.get(key);
         List<String> errors = new ArrayList<>();
         if (accounts.size() > SystemAccountMapping.MAX_ENTRIES)
             errors.add("can have at most " + SystemAccountMapping.MAX_ENTRIES + " users, not " + accounts.size());
@@ -28,7 +28,7 @@ final class AccountReader {
                 errors.add("contains \"" + SettingsTree.forDisplay(account)
                         + "\", which is not a valid system account name");
         });
-        errors.forEach(error -> section.error(KEY, error));
+        errors.forEach(error -> section.error(key, error));
         return errors.isEmpty() ? Optional.of(new SystemAccountMapping(accounts)) : Optional.empty();
     }
 }

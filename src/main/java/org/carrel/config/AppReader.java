@@ -3,18 +3,17 @@ package org.carrel.config;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.ValueParsers;
 import org.carrel.domain.app.App;
@@ -47,95 +46,23 @@ import org.carrel.domain.user.UserId;
 /// directory.
 public final class AppReader {
     public static final Resources DEFAULT_DEMAND = new Resources(50, 1L << 30);
-    /// All settings keys of an app. The list is used to map environment variable names to settings.
-    static final List<String> KEYS = List.of(
-            "kind",
-            "path",
-            "command",
-            "framework",
-            "entrypoint",
-            "source",
-            "revision",
-            "branch",
-            "follow",
-            "folder",
-            "prepare",
-            "title",
-            "description",
-            "category",
-            "memory",
-            "memory-limit",
-            "cpu",
-            "cpu-limit",
-            "gpus",
-            "choices",
-            "idle",
-            "idle-warning",
-            "terminal-idle",
-            "sleep",
-            "max-life",
-            "sessions",
-            "per-user",
-            "weekly",
-            "start-timeout",
-            "resume-window",
-            "start",
-            "warm",
-            "seats",
-            "users",
-            "groups",
-            "share",
-            "admins-enter",
-            "managers",
-            "visitors",
-            "embed",
-            "needs",
-            "service",
-            "anonymous",
-            "host",
-            "trusted",
-            "install",
-            "per-node",
-            "port",
-            "allow",
-            "connections",
-            "per-client",
-            "stall",
-            "idle-when-full",
-            "grace",
-            "tls-port",
-            "client-ca",
-            "waiting",
-            "wait",
-            "rserver",
-            "secure-cookie-key",
-            "accounts",
-            "files",
-            "storage",
-            "working-copy",
-            "whole-query",
-            "image",
-            "container",
-            "engine",
-            "env",
-            "pool");
 
     /// The only settings keys that an app with the `pool` setting may have. Such an app gives each user a whole
     /// machine, which the pool's own settings define.
-    private static final Set<String> MACHINE_APP_KEYS =
-            Set.of("pool", "title", "description", "category", "users", "groups");
+    private static final Set<Setting<?>> MACHINE_APP_KEYS =
+            Set.of(AppKeys.POOL, AppKeys.TITLE, AppKeys.DESCRIPTION, AppKeys.CATEGORY, AppKeys.USERS, AppKeys.GROUPS);
 
-    private static final List<String> FRONT_KEYS = List.of(
-            "allow",
-            "connections",
-            "per-client",
-            "waiting",
-            "wait",
-            "stall",
-            "idle-when-full",
-            "grace",
-            "tls-port",
-            "client-ca");
+    private static final List<Setting<?>> FRONT_KEYS = List.of(
+            AppKeys.ALLOW,
+            AppKeys.CONNECTIONS,
+            AppKeys.PER_CLIENT,
+            AppKeys.WAITING,
+            AppKeys.WAIT,
+            AppKeys.STALL,
+            AppKeys.IDLE_WHEN_FULL,
+            AppKeys.GRACE,
+            AppKeys.TLS_PORT,
+            AppKeys.CLIENT_CA);
     private static final String PERSONAL_VOLUME_ERROR =
             "cannot be used when a volume contains {user}, because the volume would"
                     + " be mounted before Carrel knows who the user is";
@@ -164,45 +91,39 @@ public final class AppReader {
     /// @param inferred the values inferred from the app's directory
     /// @return the app, or empty if a reported error prevents creating it
     Optional<App> read(AppId id, SectionReader section, Path base, InferredSettings inferred) {
-        boolean isContainerApp = section.has("image") || section.has("container");
-        Optional<KindId> kind = section.value("kind", ValueParsers.oneOf(kinds.names()))
+        boolean isContainerApp = section.has(AppKeys.IMAGE) || section.has(ContainerReader.CONTAINER);
+        Optional<KindId> kind = section.value(AppKeys.KIND, ValueParsers.oneOf(kinds.names()))
                 .map(KindId::new)
                 .or(inferred::kind)
-                .or(() -> isContainerApp && !section.has("kind")
+                .or(() -> isContainerApp && !section.has(AppKeys.KIND)
                         ? kinds.kindWith(KindTrait.RUNS_ANY_IMAGE)
                         : Optional.empty());
         EngineReader engine = new EngineReader(section, engines, containers.isTrusted());
         Optional<String> path = engine.isLocal()
-                ? section.file("path", base).map(Path::toString).or(inferred::path)
+                ? section.file(AppKeys.PATH, base).map(Path::toString).or(inferred::path)
                 : engine.path().or(() -> inferred.path().filter(_ -> !isContainerApp));
-        List<String> command = section.arguments("command");
-        String title =
-                section.value("title", AppReader::title).or(inferred::title).orElseGet(() -> titleOf(id));
+        List<String> command = section.get(AppKeys.COMMAND);
+        String title = section.find(AppKeys.TITLE).or(inferred::title).orElseGet(() -> titleOf(id));
         String description = description(section);
-        Optional<String> category = category(section);
+        Optional<String> category = section.find(AppKeys.CATEGORY);
         ResourceReader resources = ResourceReader.readApp(section, DEFAULT_DEMAND);
         Resources demand = resources.appDemand(DEFAULT_DEMAND);
-        IdlePolicy idle =
-                idle(section, section.has("visitors") ? IdlePolicy.WITH_VISITORS.after() : IdlePolicy.DEFAULT.after());
+        IdlePolicy idle = idle(
+                section,
+                section.has(AppKeys.VISITORS) ? IdlePolicy.WITH_VISITORS.after() : AppKeys.IDLE.defaultValue());
         Quota quota = QuotaReader.read(section);
-        Duration startTimeout = section.duration(
-                "start-timeout", Duration.ofSeconds(1), Duration.ofHours(1), App.DEFAULT_START_TIMEOUT);
-        Optional<Duration> resumeWindow = section.value(
-                        "resume-window", betweenOrNever(App.MIN_RESUME_WINDOW, App.MAX_RESUME_WINDOW))
-                .orElse(App.DEFAULT_RESUME_WINDOW);
+        Duration startTimeout = section.get(AppKeys.START_TIMEOUT);
+        Optional<Duration> resumeWindow = section.get(AppKeys.RESUME_WINDOW);
         Audience audience = audience(section, visitors(section, kind))
                 .with(sharing(section))
                 .embeddedIn(sites(section, kind))
-                .managedBy(
-                        new HashSet<>(section.list("managers", AppReader::group).orElse(List.of())));
+                .managedBy(new HashSet<>(section.get(AppKeys.MANAGERS)));
         boolean isDetected = command.isEmpty()
                 && !isContainerApp
                 && kind.stream().allMatch(it -> kinds.has(it, KindTrait.DETECTS_FRAMEWORKS));
         Map<String, String> environment =
                 FrameworkReader.read(section, isDetected).addedTo(environment(section));
-        App.Where where = new App.Where(
-                LabelsReader.read(section, "needs"),
-                section.has("files") ? Optional.of(section.flag("files")) : Optional.empty());
+        App.Where where = new App.Where(LabelsReader.read(section, AppKeys.NEEDS), section.find(AppKeys.FILES));
         Optional<Service> service = service(id, section, base);
         Optional<Source> source = SourceReader.read(section, base);
         Launching launching = new LaunchingReader(section, kinds, kind, service.isPresent())
@@ -218,32 +139,33 @@ public final class AppReader {
                 kind.filter(it -> kinds.has(it, KindTrait.SKIPS_HEALTH_CHECK)).isPresent());
         if (isContainerApp)
             section.forbid(
-                    List.of("rserver", "install"),
+                    List.of(AppKeys.RSERVER, AppKeys.INSTALL),
                     "cannot be used for a container app; the image must include everything that the app needs");
-        if (isContainerApp && section.has("prepare"))
+        if (isContainerApp && section.has(AppKeys.PREPARE))
             section.error(
-                    "prepare",
+                    AppKeys.PREPARE,
                     "cannot be used for a container app, because the command would run outside"
                             + " the container; build an image that includes what the app needs");
         if (isContainerApp && launching.start() == StartMode.FORK)
             section.error(
-                    "start", "cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image");
+                    AppKeys.START,
+                    "cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image");
         Choices choices = new ChoicesReader(demand, isContainerApp ? Optional.of(images) : Optional.empty(), engine)
                 .read(section);
         boolean hasOwnProcess = launching.start() == StartMode.ORDINARY && launching.seats() == 1;
-        if (section.has("choices") && (service.isPresent() || attachment.isPresent()))
+        if (section.has(ChoicesReader.CHOICES) && (service.isPresent() || attachment.isPresent()))
             section.error(
-                    "choices",
+                    ChoicesReader.CHOICES,
                     "cannot be used for a service or for an app with the `rserver` setting. It applies only when"
                             + " Carrel starts a separate process for each user");
         if (!hasOwnProcess)
             section.forbid(
-                    List.of("choices", "gpus"),
+                    List.of(ChoicesReader.CHOICES, AppKeys.GPUS),
                     "cannot be used with forked or shared sessions; check the app's `start` and `seats` settings");
         boolean personal =
                 container.stream().flatMap(box -> box.volumes().stream()).anyMatch(Volume::isPersonal);
-        if (personal && launching.warm().isPresent()) section.error("warm", PERSONAL_VOLUME_ERROR);
-        if (personal && launching.seats() > 1) section.error("seats", PERSONAL_VOLUME_ERROR);
+        if (personal && launching.warm().isPresent()) section.error(LaunchingReader.WARM, PERSONAL_VOLUME_ERROR);
+        if (personal && launching.seats() > 1) section.error(AppKeys.SEATS, PERSONAL_VOLUME_ERROR);
         boolean hasUsersFiles = personal
                 || where.files().orElse(false)
                 || kind.filter(it -> kinds.has(it, KindTrait.KEEPS_FILES)).isPresent();
@@ -255,24 +177,24 @@ public final class AppReader {
                         hasSessionTokens)
                 : HostingReader.readExplicit(section);
         section.rejectUnknownKeys();
-        if (kind.isEmpty() && !section.has("kind"))
-            section.error("kind", "is missing; set it to one of " + String.join(", ", kinds.names()));
+        if (kind.isEmpty() && !section.has(AppKeys.KIND))
+            section.error(AppKeys.KIND, "is missing; set it to one of " + String.join(", ", kinds.names()));
         if (!engine.isLocal())
             kind.filter(it -> !kinds.has(it, KindTrait.FITS_IN_CONTAINERS))
-                    .ifPresent(it -> section.error("engine", "cannot be used for apps of kind " + it));
+                    .ifPresent(it -> section.error(AppKeys.ENGINE, "cannot be used for apps of kind " + it));
         if (engine.isLocal()
                 && !isContainerApp
                 && path.isPresent()
-                && section.has("path")
+                && section.has(AppKeys.PATH)
                 && !Files.isDirectory(Path.of(path.get())))
-            section.warning("path", "is not a directory: " + path.get());
+            section.warning(AppKeys.PATH, "is not a directory: " + path.get());
         Launching limited = resources
                 .memoryLimit()
                 .map(launching::withMemoryLimit)
                 .orElse(launching)
                 .with(hosting)
                 .with(resources.guarantees())
-                .withCpuLimit(resources.cpuLimit().orElse(0));
+                .withCpuLimit(resources.cpuLimit().orElse(AppKeys.CPU_LIMIT.defaultValue()));
         Launching placed = engineOptions.map(limited::with).orElse(limited);
         Optional<App> app = kind.map(known -> new App(
                 id,
@@ -301,49 +223,46 @@ public final class AppReader {
 
     /// Reads an app that has the setting `pool: NAME`.
     static Optional<MachineApp> readMachineApp(AppId id, SectionReader section) {
-        List<String> unsupportedKeys = KEYS.stream()
+        List<Setting<?>> unsupportedKeys = section.declaredKeys().stream()
                 .filter(key -> section.has(key) && !MACHINE_APP_KEYS.contains(key))
                 .toList();
-        for (String key : unsupportedKeys)
+        for (Setting<?> key : unsupportedKeys)
             section.error(
                     key,
                     "cannot be used with the `pool` setting, because each user"
                             + " of this app gets a whole machine from the pool");
-        Optional<String> pool = section.string("pool");
+        Optional<String> pool = section.find(AppKeys.POOL);
         MachineApp app = new MachineApp(
                 id,
                 pool.orElse("?"),
-                section.value("title", AppReader::title).orElseGet(() -> titleOf(id)),
+                section.find(AppKeys.TITLE).orElseGet(() -> titleOf(id)),
                 description(section),
                 audience(section, Optional.empty()),
-                category(section));
+                section.find(AppKeys.CATEGORY));
         if (unsupportedKeys.isEmpty()) section.rejectUnknownKeys();
         return pool.map(_ -> app);
     }
 
     private static String description(SectionReader section) {
-        return section.value("description", AppReader::description).orElse("");
+        return section.find(AppKeys.DESCRIPTION).orElse("");
     }
 
-    private static Optional<String> category(SectionReader section) {
-        return section.value("category", text -> {
-            if (!App.isCategory(text.strip()))
-                throw new IllegalArgumentException(
-                        "must have 1 to " + App.MAX_CATEGORY_LENGTH + " characters, not " + text.length());
-            return text.strip();
-        });
+    static String category(String text) {
+        if (!App.isCategory(text.strip()))
+            throw new IllegalArgumentException(
+                    "must have 1 to " + App.MAX_CATEGORY_LENGTH + " characters, not " + text.length());
+        return text.strip();
     }
 
     /// Reads the `users` and `groups` settings, which say who may use the app. If both are omitted, all signed-in
     /// users may use it. If they are present but list no one, only administrators may. Removing the last name
     /// therefore does not open the app to everybody.
     static Audience audience(SectionReader section, Optional<Visitors> visitors) {
-        Set<UserId> users = new HashSet<>(section.list("users", AppReader::user).orElse(List.of()));
-        Set<String> groups =
-                new HashSet<>(section.list("groups", AppReader::group).orElse(List.of()));
-        if (!users.isEmpty() || !groups.isEmpty() || !section.has("users") && !section.has("groups"))
+        Set<UserId> users = new HashSet<>(section.get(AppKeys.USERS));
+        Set<String> groups = new HashSet<>(section.get(AppKeys.GROUPS));
+        if (!users.isEmpty() || !groups.isEmpty() || !section.has(AppKeys.USERS) && !section.has(AppKeys.GROUPS))
             return new Audience(users, groups, visitors);
-        for (String key : List.of("users", "groups"))
+        for (Setting<?> key : List.of(AppKeys.USERS, AppKeys.GROUPS))
             if (section.isPresentButEmpty(key))
                 section.warning(
                         key,
@@ -353,51 +272,53 @@ public final class AppReader {
     }
 
     private static SharingRules sharing(SectionReader section) {
-        for (String key : List.of("share", "admins-enter"))
-            if (section.has(key) && section.flag("service"))
+        for (Setting<?> key : List.of(AppKeys.SHARE, AppKeys.ADMINS_ENTER))
+            if (section.has(key) && section.get(AppKeys.SERVICE))
                 section.error(key, "cannot be used for a service, because a service does not belong to a user");
-        return new SharingRules(!section.has("share") || section.flag("share"), section.flag("admins-enter"));
+        return new SharingRules(section.get(AppKeys.SHARE), section.get(AppKeys.ADMINS_ENTER));
     }
 
     /// Reads the `visitors` setting, which is a boolean or the maximum number of concurrent visitors.
     private Optional<Visitors> visitors(SectionReader section, Optional<KindId> kind) {
-        Optional<Integer> maxVisitors = section.value("visitors", AppReader::visitorLimit);
-        if (maxVisitors.orElse(0) == 0) return Optional.empty();
-        if (section.flag("service") || section.has("per-node"))
+        int maxVisitors = section.get(AppKeys.VISITORS);
+        if (maxVisitors == 0) return Optional.empty();
+        if (section.get(AppKeys.SERVICE) || section.has(AppKeys.PER_NODE))
             section.error(
-                    "visitors",
+                    AppKeys.VISITORS,
                     "cannot be used for a service; set `anonymous: true` to allow access without signing in");
         kind.filter(it -> kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(it -> section.error(
-                        "visitors", "cannot be used for apps of kind " + it + ", which require users to sign in"));
+                        AppKeys.VISITORS,
+                        "cannot be used for apps of kind " + it + ", which require users to sign in"));
         kind.filter(it -> kinds.has(it, KindTrait.RUNS_PROGRAMS))
-                .ifPresent(
-                        it -> section.warning("visitors", "allows anyone to run code on this node without signing in"));
-        if (section.has("users") || section.has("groups"))
+                .ifPresent(it ->
+                        section.warning(AppKeys.VISITORS, "allows anyone to run code on this node without signing in"));
+        if (section.has(AppKeys.USERS) || section.has(AppKeys.GROUPS))
             section.warning(
-                    "visitors",
+                    AppKeys.VISITORS,
                     "allows anyone to use the app without signing in; the `users`"
                             + " and `groups` settings do not apply to anonymous visitors");
-        return Optional.of(new Visitors(maxVisitors.get()));
+        return Optional.of(new Visitors(maxVisitors));
     }
 
     private List<String> sites(SectionReader section, Optional<KindId> kind) {
-        List<String> sites = section.list("embed", AppReader::site).orElse(List.of());
+        List<String> sites = section.get(AppKeys.EMBED);
         if (sites.size() > Embedding.MAX_SITES)
-            section.error("embed", "can have at most " + Embedding.MAX_SITES + " sites");
-        if (!sites.isEmpty() && (section.flag("service") || section.has("per-node")))
+            section.error(AppKeys.EMBED, "can have at most " + Embedding.MAX_SITES + " sites");
+        if (!sites.isEmpty() && (section.get(AppKeys.SERVICE) || section.has(AppKeys.PER_NODE)))
             section.error(
-                    "embed", "cannot be used for a service; a service controls embedding with its own HTTP headers");
+                    AppKeys.EMBED,
+                    "cannot be used for a service; a service controls embedding with its own HTTP headers");
         kind.filter(it -> !sites.isEmpty() && kinds.has(it, KindTrait.NEEDS_ACCOUNT))
                 .ifPresent(it -> section.error(
-                        "embed", "is not supported for apps of kind " + it + "; link to the app instead"));
+                        AppKeys.EMBED, "is not supported for apps of kind " + it + "; link to the app instead"));
         return sites.stream().limit(Embedding.MAX_SITES).toList();
     }
 
     /// Parses a `visitors` setting, and returns 0 for `false`.
     public static int visitorLimit(String word) {
-        if (word.equals("true")) return Visitors.MAX_VISITORS;
-        if (word.equals("false")) return 0;
+        Optional<Boolean> isAllowed = ValueParsers.asBoolean(word);
+        if (isAllowed.isPresent()) return isAllowed.get() ? Visitors.MAX_VISITORS : 0;
         if (!word.matches("[1-9]\\d{0,4}") || Integer.parseInt(word) > Visitors.MAX_VISITORS)
             throw new InvalidValueException(
                     "must be `true`, `false` or the number of concurrent visitors to allow, up to "
@@ -406,72 +327,71 @@ public final class AppReader {
         return Integer.parseInt(word);
     }
 
-    private static String site(String text) {
+    static String site(String text) {
         if (!Embedding.isSite(text))
             throw new InvalidValueException("must contain site URLs such as https://www.example.org", text);
         return text;
     }
 
     private StartMode start(SectionReader section, Optional<KindId> kind, boolean service) {
-        StartMode start = section.value("start", AppReader::start).orElse(StartMode.ORDINARY);
+        StartMode start = section.get(AppKeys.START);
         if (start == StartMode.ORDINARY) return start;
         if (kind.filter(known -> !kinds.has(known, KindTrait.FORKS)).isPresent())
             section.error(
-                    "start", "can be `" + start.word() + "` only for apps of kind " + kinds.namesWith(KindTrait.FORKS));
+                    AppKeys.START,
+                    "can be `" + start.word() + "` only for apps of kind " + kinds.namesWith(KindTrait.FORKS));
         else if (service)
             section.error(
-                    "start",
+                    AppKeys.START,
                     "cannot be used for a service, because a service runs permanently instead of"
                             + " starting for each user");
-        else if (section.has("files") && section.flag("files"))
+        else if (section.find(AppKeys.FILES).orElse(false))
             section.error(
-                    "start",
+                    AppKeys.START,
                     "cannot be `" + start.word()
                             + "` with `files: true`, because forked sessions cannot use a user's home directory");
         return start;
     }
 
-    private static StartMode start(String word) {
-        return Arrays.stream(StartMode.values())
-                .filter(start -> start.word().equals(word))
-                .findFirst()
-                .orElseThrow(() -> new InvalidValueException("must be `ordinary`, `auto` or `fork`", word));
-    }
-
     private Optional<Service> service(AppId id, SectionReader section, Path base) {
-        int perNode = section.number("per-node", 0, Service.MAX_PER_NODE, 0);
-        boolean service = section.flag("service") || perNode > 0;
-        List<String> install = section.arguments("install");
-        boolean anonymous = section.flag("anonymous");
-        boolean trusted = section.flag("trusted");
+        int perNode = section.get(AppKeys.PER_NODE);
+        boolean service = section.get(AppKeys.SERVICE) || perNode > 0;
+        List<String> install = section.get(AppKeys.INSTALL);
+        boolean anonymous = section.get(AppKeys.ANONYMOUS);
+        boolean trusted = section.get(AppKeys.TRUSTED);
         List<String> hostNames =
-                section.list("host", text -> hosts.claim(id, text)).orElse(List.of());
+                section.list(AppKeys.HOST, text -> hosts.claim(id, text)).orElse(List.of());
         if (hostNames.size() > HostClaims.MAX_HOSTS)
-            section.error("host", "can have at most " + HostClaims.MAX_HOSTS + " host names");
-        if (anonymous && (section.has("users") || section.has("groups")))
+            section.error(AppKeys.HOST, "can have at most " + HostClaims.MAX_HOSTS + " host names");
+        if (anonymous && (section.has(AppKeys.USERS) || section.has(AppKeys.GROUPS)))
             section.warning(
-                    "anonymous",
+                    AppKeys.ANONYMOUS,
                     "allows anyone to use the service, so the `users` and `groups` settings have no effect");
-        if (trusted && section.has("host"))
+        if (trusted && section.has(AppKeys.HOST))
             section.error(
-                    "trusted",
+                    AppKeys.TRUSTED,
                     "cannot be used with the `host` setting, because a service with"
                             + " its own host name is already isolated from the portal");
         if (service)
             section.forbid(
-                    section.has("port")
-                            ? List.of("idle-warning", "terminal-idle", "sleep")
-                            : List.of("idle", "idle-warning", "terminal-idle", "sleep", "max-life"),
+                    section.has(AppKeys.PORT)
+                            ? List.of(AppKeys.IDLE_WARNING, AppKeys.TERMINAL_IDLE, AppKeys.SLEEP)
+                            : List.of(
+                                    AppKeys.IDLE,
+                                    AppKeys.IDLE_WARNING,
+                                    AppKeys.TERMINAL_IDLE,
+                                    AppKeys.SLEEP,
+                                    AppKeys.MAX_LIFE),
                     "cannot be used for a service, because services have no idle timeout or maximum lifetime");
         if (service)
             section.forbid(
                     QuotaReader.KEYS, "cannot be used for a service; set the number of replicas with `carrel launch`");
         if (!service)
             section.forbid(
-                    List.of("install", "anonymous", "host", "trusted", "port"),
+                    List.of(AppKeys.INSTALL, AppKeys.ANONYMOUS, AppKeys.HOST, AppKeys.TRUSTED, AppKeys.PORT),
                     "can only be used for a service (`service: true`)");
-        if (!section.has("port")) section.forbid(FRONT_KEYS, "can only be used when `port` is set");
-        Optional<FrontRules> front = section.has("port") ? Optional.of(front(section, base)) : Optional.empty();
+        if (!section.has(AppKeys.PORT)) section.forbid(FRONT_KEYS, "can only be used when `port` is set");
+        Optional<FrontRules> front = section.has(AppKeys.PORT) ? Optional.of(front(section, base)) : Optional.empty();
         return service
                 ? Optional.of(new Service(install, anonymous, hostNames, trusted, perNode, front))
                 : Optional.empty();
@@ -479,40 +399,39 @@ public final class AppReader {
 
     private static FrontRules front(SectionReader section, Path base) {
         FrontRules rules = new FrontRules(
-                section.number("port", 1, 65_535, FrontRules.DEFAULT_PORT),
-                section.list("allow", Settings::network).orElse(List.of()),
-                section.number("connections", 1, FrontRules.MAX_CONNECTIONS, FrontRules.DEFAULT_CONNECTIONS),
-                section.number("per-client", 1, FrontRules.MAX_CONNECTIONS, FrontRules.DEFAULT_PER_CLIENT),
-                section.number("waiting", 0, FrontRules.MAX_CONNECTIONS, FrontRules.DEFAULT_WAITING),
-                section.duration("wait", Duration.ofSeconds(1), Duration.ofHours(1), FrontRules.DEFAULT_QUEUE_TIMEOUT),
-                section.durationOrNever("idle", FrontRules.DEFAULT_IDLE),
-                section.durationOrNever("max-life", FrontRules.DEFAULT_MAX_LIFE),
-                section.duration("stall", Duration.ofSeconds(1), Duration.ofHours(1), FrontRules.DEFAULT_STALL),
-                section.value("grace", betweenOrNever(FrontRules.MIN_GRACE, FrontRules.MAX_GRACE))
-                        .orElse(FrontRules.DEFAULT_GRACE),
+                section.find(AppKeys.PORT).orElse(FrontRules.DEFAULT_PORT),
+                section.get(AppKeys.ALLOW),
+                section.get(AppKeys.CONNECTIONS),
+                section.get(AppKeys.PER_CLIENT),
+                section.get(AppKeys.WAITING),
+                section.get(AppKeys.WAIT),
+                section.find(AppKeys.IDLE).orElse(FrontRules.DEFAULT_IDLE),
+                section.find(AppKeys.MAX_LIFE).orElse(FrontRules.DEFAULT_MAX_LIFE),
+                section.get(AppKeys.STALL),
+                section.get(AppKeys.GRACE),
                 encrypted(section, base),
-                section.durationOrNever("idle-when-full", Optional.empty()));
+                section.get(AppKeys.IDLE_WHEN_FULL));
         if (rules.idleWhenFull().isPresent() && rules.waiting() == 0)
-            section.error("idle-when-full", "makes room for queued clients, so `waiting` must be greater than 0");
+            section.error(AppKeys.IDLE_WHEN_FULL, "makes room for queued clients, so `waiting` must be greater than 0");
         return rules;
     }
 
     private static Optional<FrontRules.Encrypted> encrypted(SectionReader section, Path base) {
-        Optional<String> clients = section.file("client-ca", base).map(Path::toString);
-        if (!section.has("tls-port")) {
-            if (clients.isPresent()) section.error("client-ca", "can only be used when `tls-port` is set");
+        Optional<String> clients = section.file(AppKeys.CLIENT_CA, base).map(Path::toString);
+        if (!section.has(AppKeys.TLS_PORT)) {
+            if (clients.isPresent()) section.error(AppKeys.CLIENT_CA, "can only be used when `tls-port` is set");
             return Optional.empty();
         }
-        int port = section.number("tls-port", 1, 65_535, FrontRules.DEFAULT_PORT);
-        if (port == section.number("port", 1, 65_535, FrontRules.DEFAULT_PORT))
-            section.error("tls-port", "must be different from `port`");
-        if (!section.has("users") && !section.has("groups"))
+        int port = section.find(AppKeys.TLS_PORT).orElse(FrontRules.DEFAULT_PORT);
+        if (port == section.find(AppKeys.PORT).orElse(FrontRules.DEFAULT_PORT))
+            section.error(AppKeys.TLS_PORT, "must be different from `port`");
+        if (!section.has(AppKeys.USERS) && !section.has(AppKeys.GROUPS))
             section.warning(
-                    "tls-port",
+                    AppKeys.TLS_PORT,
                     "refuses all connections until you set `users` or `groups` for the app, because anyone who"
                             + " connects can run any R code");
         if (clients.isPresent() && !Files.isRegularFile(Path.of(clients.get())))
-            section.warning("client-ca", "is not a file: " + clients.get());
+            section.warning(AppKeys.CLIENT_CA, "is not a file: " + clients.get());
         return Optional.of(new FrontRules.Encrypted(port, clients));
     }
 
@@ -523,28 +442,23 @@ public final class AppReader {
     }
 
     private static IdlePolicy idle(SectionReader section, Optional<Duration> defaultTimeout) {
-        Optional<Duration> after = section.durationOrNever("idle", defaultTimeout);
-        Duration idleTimeout = after.orElse(IdlePolicy.DEFAULT.warning());
-        Duration defaultWarning = Collections.min(List.of(IdlePolicy.DEFAULT.warning(), idleTimeout.dividedBy(2)));
-        Duration warning = section.duration("idle-warning", Duration.ZERO, Duration.ofDays(1), defaultWarning);
-        if (section.has("idle-warning") && after.isPresent() && warning.compareTo(after.get()) >= 0)
+        Optional<Duration> after = section.find(AppKeys.IDLE).orElse(defaultTimeout);
+        Duration idleTimeout = after.orElse(AppKeys.IDLE_WARNING.defaultValue());
+        Duration defaultWarning =
+                Collections.min(List.of(AppKeys.IDLE_WARNING.defaultValue(), idleTimeout.dividedBy(2)));
+        Duration warning = section.find(AppKeys.IDLE_WARNING).orElse(defaultWarning);
+        if (section.has(AppKeys.IDLE_WARNING) && after.isPresent() && warning.compareTo(after.get()) >= 0)
             section.error(
-                    "idle-warning",
+                    AppKeys.IDLE_WARNING,
                     "must be shorter than `idle` (" + Quantities.format(after.get()) + "), not \""
                             + Quantities.format(warning) + "\"");
         return new IdlePolicy(
                 after,
                 warning,
-                section.durationOrNever("max-life", Optional.empty()),
-                !section.has("idle"),
-                section.durationOrNever("terminal-idle", IdlePolicy.DEFAULT_TERMINAL_IDLE),
-                section.durationOrNever("sleep", IdlePolicy.DEFAULT_SLEEP_AFTER));
-    }
-
-    private static Function<String, Optional<Duration>> betweenOrNever(Duration min, Duration max) {
-        return text -> text.equals("never")
-                ? Optional.empty()
-                : Optional.of(Quantities.durationBetween(text, min, max, ", or `never`"));
+                section.get(AppKeys.MAX_LIFE),
+                !section.has(AppKeys.IDLE),
+                section.get(AppKeys.TERMINAL_IDLE),
+                section.get(AppKeys.SLEEP));
     }
 
     public static boolean isVariable(String name) {
@@ -552,16 +466,16 @@ public final class AppReader {
     }
 
     static Map<String, String> environment(SectionReader section) {
-        Map<String, String> environment = section.stringMap("env");
+        Map<String, String> environment = section.get(AppKeys.ENV);
         for (String name : environment.keySet()) {
             if (!isVariable(name))
                 section.error(
-                        "env",
+                        AppKeys.ENV,
                         "contains \"" + SettingsTree.forDisplay(name)
                                 + "\", which is not a valid environment variable name");
             else if (SECRET.matcher(name).matches())
                 section.warning(
-                        "env",
+                        AppKeys.ENV,
                         "contains " + name + ", which looks like a secret; environment variables can be"
                                 + " read in /proc, so they are not safe for secrets");
         }
@@ -574,7 +488,7 @@ public final class AppReader {
         return text.strip();
     }
 
-    private static String description(String text) {
+    static String description(String text) {
         if (text.length() > 400)
             throw new IllegalArgumentException("must have at most 400 characters, not " + text.length());
         return text.strip();

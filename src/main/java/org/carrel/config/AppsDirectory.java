@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.carrel.base.file.FileStamp;
 import org.carrel.base.file.watch.WatchedPaths;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
@@ -41,6 +42,7 @@ final class AppsDirectory {
     private final Path directory;
     private final List<App> configured;
     private final AppKinds kinds;
+    private final Setting<?> appKeys;
     private final AppReader reader;
 
     /// Whether an app's path is the target of its link; see [Revision#appsDirectory].
@@ -55,6 +57,7 @@ final class AppsDirectory {
         this.directory = settings.storage().appsDirectory();
         this.configured = settings.catalog().apps();
         this.kinds = schema.kinds();
+        this.appKeys = schema.apps();
         ContainerReader containers = ContainerReader.of(settings.node().docker().images());
         this.reader = new AppReader(
                 schema, HostClaims.of(settings), containers, settings.signIn().providers());
@@ -203,17 +206,16 @@ final class AppsDirectory {
     }
 
     private Optional<App> read(AppId id, Path child, SettingsTree.Fields tree, SettingsReport.Collector appFindings) {
-        if (tree.get("path").isPresent() && !EngineReader.namesEngine(tree))
+        SectionReader section = new SectionReader(appKeys.entry(id.value()), tree, "", appFindings);
+        if (section.has(AppKeys.PATH) && !EngineReader.namesEngine(tree))
             appFindings.error(
-                    new SectionReader(tree, "", appFindings).keyPosition("path"),
+                    section.keyPosition(AppKeys.PATH.key()),
                     "`path` cannot be set in this file; the app's path is the directory that contains the file");
         Optional<String> title = Optional.of(child.getFileName().toString())
                 .filter(name -> !name.equals(id.value()) && name.length() <= 80 && name.matches("\\P{Cc}+"));
         Path path = resolvesLinks ? realPath(child) : child;
         InferredSettings given = new InferredSettings(kind(child, tree), Optional.of(path.toString()), title);
-        Optional<App> app = appFindings.hasErrors()
-                ? Optional.empty()
-                : reader.read(id, new SectionReader(tree, "", appFindings), path, given);
+        Optional<App> app = appFindings.hasErrors() ? Optional.empty() : reader.read(id, section, path, given);
         return app.filter(_ -> !appFindings.hasErrors());
     }
 
@@ -279,12 +281,14 @@ final class AppsDirectory {
     /// Infers an app's kind from the files in its directory. The result applies if the app's settings name no kind.
     /// For a container app, a document in the directory counts as documentation, not as something to run.
     private Optional<KindId> kind(Path child, SettingsTree.Fields fragment) {
-        if (FrameworkReader.KEYS.stream().anyMatch(key -> fragment.get(key).isPresent()))
+        if (FrameworkReader.KEYS.stream()
+                .anyMatch(key -> fragment.get(key.key()).isPresent()))
             return kinds.kindWith(KindTrait.DETECTS_FRAMEWORKS);
         boolean shiny = switch (ShinyFiles.in(child).kind()) {
             case CODE -> true;
             case DOCUMENT ->
-                fragment.get("image").isEmpty() && fragment.get("container").isEmpty();
+                fragment.get(AppKeys.IMAGE.key()).isEmpty()
+                        && fragment.get(ContainerReader.CONTAINER.key()).isEmpty();
             case QUARTO, NONE -> false;
         };
         if (shiny) return kinds.kindWith(KindTrait.RUNS_SHINY_FILES);

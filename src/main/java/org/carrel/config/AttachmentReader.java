@@ -23,31 +23,31 @@ final class AttachmentReader {
     /// Returns the attachment, or empty if the settings are absent or incomplete. Incomplete settings are reported
     /// as an error.
     static Optional<Attachment> read(SectionReader section, AppKinds kinds, Optional<KindId> kind, boolean service) {
-        Optional<Endpoint> server = section.value("rserver", AttachmentReader::server);
-        Optional<String> key = section.value("secure-cookie-key", AttachmentReader::keyFile);
-        Optional<SystemAccountMapping> accounts = AccountReader.read(section);
-        if (!section.has("rserver")) {
+        Optional<Endpoint> server = section.find(AppKeys.RSERVER);
+        Optional<String> key = section.find(AppKeys.SECURE_COOKIE_KEY);
+        Optional<SystemAccountMapping> accounts = AccountReader.read(section, AppKeys.ACCOUNTS);
+        if (!section.has(AppKeys.RSERVER)) {
             section.forbid(
-                    List.of("secure-cookie-key", "accounts"),
+                    List.of(AppKeys.SECURE_COOKIE_KEY, AppKeys.ACCOUNTS),
                     "can only be used when `rserver` is set to the address of a running RStudio Server");
             return Optional.empty();
         }
         if (kind.isPresent() && !kinds.has(kind.get(), KindTrait.ATTACHES) || service) {
             section.error(
-                    "rserver",
+                    AppKeys.RSERVER,
                     "can only be used for apps of kind " + kinds.namesWith(KindTrait.ATTACHES)
                             + " that are not services");
             return Optional.empty();
         }
-        if (!section.has("secure-cookie-key"))
+        if (!section.has(AppKeys.SECURE_COOKIE_KEY))
             section.error(
-                    "rserver",
+                    AppKeys.RSERVER,
                     "requires the setting `secure-cookie-key`. Set it to the key file that"
                             + " RStudio Server uses to authenticate users, usually"
                             + " /var/lib/rstudio-server/secure-cookie-key. The file must be the same on all nodes");
         if (accounts.filter(SystemAccountMapping::isEmpty).isPresent())
             section.error(
-                    "rserver",
+                    AppKeys.RSERVER,
                     "requires the setting `accounts`, which maps users to system accounts. Example: {ada:"
                             + " alovelace}. To map every user to the account with the same name, use {\"*\": \"*\"}");
         if (server.isEmpty()
@@ -56,7 +56,7 @@ final class AttachmentReader {
         return Optional.of(new Attachment(server.get(), key.get(), accounts.get()));
     }
 
-    private static Endpoint server(String text) {
+    static Endpoint server(String text) {
         if (text.startsWith("/")) return new Endpoint.Unix(text);
         Matcher port = LOOPBACK.matcher(text);
         if (!port.matches() || !isPort(Integer.parseInt(port.group(1))))
@@ -71,7 +71,7 @@ final class AttachmentReader {
         return number >= 1 && number <= 65_535;
     }
 
-    private static String keyFile(String text) {
+    static String keyFile(String text) {
         if (!text.startsWith("/")) throw new InvalidValueException("must be the absolute path of a file", text);
         return text;
     }

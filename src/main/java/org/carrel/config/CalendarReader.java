@@ -1,5 +1,9 @@
 package org.carrel.config;
 
+import static org.carrel.base.yaml.ValueType.namedSections;
+import static org.carrel.base.yaml.ValueType.number;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -9,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.machine.SlotToken;
 
@@ -17,29 +22,45 @@ public final class CalendarReader {
     private static final int MAX_ENTRIES = 1000;
     private static final int MAX_WEEKS = 53;
 
+    public static final Setting<Void> CALENDAR = Setting.of("calendar", namedSections())
+            .help("A timetable of classes. Carrel prepares [warm sessions](quick-starts.md#warm-sessions) or a"
+                    + " pool's machines before each class begins.");
+    private static final Setting<LocalDateTime> FROM = CALENDAR.declare("from", parsedBy(CalendarReader::time))
+            .describeDefault("required")
+            .help("The start of the first class, in the node's time zone.");
+    private static final Setting<LocalDateTime> UNTIL = CALENDAR.declare("until", parsedBy(CalendarReader::time))
+            .describeDefault("required")
+            .help("The end of the first class, in the node's time zone.");
+    private static final Setting<Integer> USERS = CALENDAR.declare("users", number(1, SlotToken.MAX_SLOTS))
+            .describeDefault("required")
+            .help("The expected number of users, from {range}.");
+    private static final Setting<Integer> WEEKS = CALENDAR.declare("weeks", number(1, MAX_WEEKS))
+            .byDefault(1)
+            .help("The number of consecutive weeks in which the class takes place, up to 53.");
+
     private CalendarReader() {}
 
     /// Reads entries such as `Statistics 1: {from: 2026-10-05T09:00, until: 2026-10-05T12:00, users: 40, weeks:
     /// 14}`.
     public static List<ExpectedUsers> read(SectionReader parent) {
-        SectionReader calendar = parent.sectionOrEmpty("calendar");
+        SectionReader calendar = parent.sectionOrEmpty(CALENDAR);
         List<ExpectedUsers> all = new ArrayList<>();
         for (String title : List.copyOf(calendar.keys())) {
-            Optional<SectionReader> entry = calendar.section(title);
+            Optional<SectionReader> entry = calendar.section(CALENDAR.entry(title));
             if (entry.isEmpty()) continue;
             SectionReader section = entry.get();
-            Optional<LocalDateTime> from = section.value("from", CalendarReader::time);
-            Optional<LocalDateTime> until = section.value("until", CalendarReader::time);
-            int users = section.number("users", 1, SlotToken.MAX_SLOTS, 1);
-            int weeks = section.number("weeks", 1, MAX_WEEKS, 1);
-            for (String key : List.of("from", "until", "users"))
+            Optional<LocalDateTime> from = section.find(FROM);
+            Optional<LocalDateTime> until = section.find(UNTIL);
+            int users = section.find(USERS).orElse(1);
+            int weeks = section.get(WEEKS);
+            for (Setting<?> key : List.of(FROM, UNTIL, USERS))
                 if (!section.has(key))
                     section.error(
                             key, "is missing; each calendar entry requires the settings `from`, `until` and `users`");
             section.rejectUnknownKeys();
             if (from.isEmpty() || until.isEmpty()) continue;
             if (!from.get().isBefore(until.get())) {
-                section.error("until", "must be later than the time in `from`");
+                section.error(UNTIL, "must be later than the time in `from`");
                 continue;
             }
             for (int week = 0; week < weeks; week++)
@@ -51,7 +72,7 @@ public final class CalendarReader {
         }
         if (all.size() <= MAX_ENTRIES) return all;
         parent.error(
-                "calendar",
+                CALENDAR,
                 "can have at most " + MAX_ENTRIES + " entries; each week of a repeating entry counts as one entry");
         return List.of();
     }

@@ -1,5 +1,10 @@
 package org.carrel.config;
 
+import static org.carrel.base.yaml.ValueType.listOf;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+import static org.carrel.base.yaml.ValueType.text;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.domain.app.Container;
 
 /// The settings for this node's container engine and the images that it may run.
@@ -22,17 +28,28 @@ public record DockerSettings(Path socket, List<String> images, Optional<Path> lo
     private static final int MAX_IMAGES = 100;
     private static final String WILDCARD = "*";
 
+    static final Setting<Void> DOCKER = Setting.of("docker", section()).help("How this node runs containers.");
+    private static final Setting<String> SOCKET = DOCKER.declare("socket", text())
+            .byDefault(DEFAULT.socket().toString())
+            .help("The path of the Docker Engine socket.");
+    private static final Setting<List<String>> IMAGES = DOCKER.declare(
+                    "images", listOf(parsedBy(DockerSettings::pattern)))
+            .help("The Docker images that apps in the [apps directory](apps.md#add-an-app) are allowed to use,"
+                    + " such as `[rocker/*, python:3.13]`. Apps in the main settings file can use any image.");
+    private static final Setting<String> LOGIN = DOCKER.declare("login", text())
+            .help("The path of the credentials file that `docker login` created. Carrel uses this file to pull"
+                    + " images from private registries.");
+
     public DockerSettings {
         images = List.copyOf(images);
     }
 
     static DockerSettings read(SectionReader section, Path base) {
-        Path socket = section.location("socket", base).orElse(DEFAULT.socket());
-        List<String> images = section.list("images", DockerSettings::pattern).orElse(List.of()).stream()
-                .limit(MAX_IMAGES + 1L)
-                .toList();
-        if (images.size() > MAX_IMAGES) section.error("images", "can have at most " + MAX_IMAGES + " image names");
-        Optional<Path> login = section.file("login", base);
+        Path socket = section.location(SOCKET, base).orElse(Path.of(SOCKET.defaultValue()));
+        List<String> images =
+                section.get(IMAGES).stream().limit(MAX_IMAGES + 1L).toList();
+        if (images.size() > MAX_IMAGES) section.error(IMAGES, "can have at most " + MAX_IMAGES + " image names");
+        Optional<Path> login = section.file(LOGIN, base);
         section.rejectUnknownKeys();
         return new DockerSettings(socket, images, login);
     }

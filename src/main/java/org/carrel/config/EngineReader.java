@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.ValueParsers;
 import org.carrel.domain.app.App;
@@ -16,7 +17,7 @@ import org.carrel.domain.app.StartMode;
 /// Reads the settings that concern one app's engine: the key `engine`, and the engine's section in the app and in the
 /// options of its choices.
 final class EngineReader {
-    private static final String LOCAL = "local";
+    static final String LOCAL = "local";
 
     private final SectionReader app;
     private final List<EngineSchema> engines;
@@ -28,20 +29,23 @@ final class EngineReader {
         this.app = app;
         this.engines = engines;
         this.isTrusted = isTrusted;
-        this.selected = select(app, engines);
+        this.selected = select(app, AppKeys.ENGINE, engines);
     }
 
     /// Reads the key `engine` of a node or an app.
-    static Optional<EngineSchema> select(SectionReader section, List<EngineSchema> engines) {
-        List<String> names = Stream.concat(Stream.of(LOCAL), engines.stream().map(EngineSchema::name))
-                .toList();
-        String name = section.value("engine", ValueParsers.oneOf(names)).orElse(LOCAL);
+    static Optional<EngineSchema> select(SectionReader section, Setting<String> key, List<EngineSchema> engines) {
+        String name = section.value(key, ValueParsers.oneOf(names(engines))).orElse(key.defaultValue());
         return engines.stream().filter(engine -> engine.name().equals(name)).findFirst();
+    }
+
+    static List<String> names(List<EngineSchema> engines) {
+        return Stream.concat(Stream.of(LOCAL), engines.stream().map(EngineSchema::name))
+                .toList();
     }
 
     /// Returns whether an app's settings name an engine, without validating the name.
     static boolean namesEngine(SettingsTree.Fields app) {
-        return app.get("engine")
+        return app.get(AppKeys.ENGINE.key())
                 .filter(value ->
                         value instanceof SettingsTree.Text text && !text.value().equals(LOCAL))
                 .isPresent();
@@ -57,7 +61,7 @@ final class EngineReader {
 
     /// Reads the path of an app that runs on an engine. This machine need not have the directory.
     Optional<String> path() {
-        return app.value("path", text -> {
+        return app.value(AppKeys.PATH, text -> {
             if (!text.matches("/\\P{Cc}{0,4095}"))
                 throw new InvalidValueException(
                         "must be an absolute path in the app's image or on the engine's machines", text);
@@ -74,13 +78,13 @@ final class EngineReader {
     Map<String, String> values(SectionReader parent) {
         Map<String, String> values = Map.of();
         for (EngineSchema engine : engines) {
-            SectionReader section = parent.sectionOrEmpty(engine.name());
+            SectionReader section = parent.sectionOrEmpty(engine.keys());
             boolean isSelected = selected.equals(Optional.of(engine));
-            if (!isSelected && !parent.has(engine.name())) continue;
+            if (!isSelected && !parent.has(engine.keys())) continue;
             Map<String, String> read = engine.readOptions(section, isTrusted);
             section.rejectUnknownKeys();
             if (isSelected) values = read;
-            else parent.error(engine.name(), "can only be used if the app has `engine: " + engine.name() + "`");
+            else parent.error(engine.keys(), "can only be used if the app has `engine: " + engine.name() + "`");
         }
         return values;
     }
@@ -90,16 +94,16 @@ final class EngineReader {
         if (selected.isEmpty()) return;
         String conflict = "cannot be used with `engine: " + selected.get().name() + "`; ";
         app.forbid(
-                List.of("source", "prepare", "install"),
+                List.of(AppKeys.SOURCE, AppKeys.PREPARE, AppKeys.INSTALL),
                 conflict + "put the app and its packages in an image or on a shared file system");
         app.forbid(FrameworkReader.KEYS, conflict + "set `command`, because Carrel cannot read the app's files");
-        app.forbid(List.of("rserver"), conflict + "remove it, so that each session starts its own server");
-        app.forbid(List.of("port"), conflict + "run a service with a TCP port on a node without an engine");
-        if (read.start() != StartMode.ORDINARY) app.error("start", conflict + "an engine cannot fork sessions");
+        app.forbid(List.of(AppKeys.RSERVER), conflict + "remove it, so that each session starts its own server");
+        app.forbid(List.of(AppKeys.PORT), conflict + "run a service with a TCP port on a node without an engine");
+        if (read.start() != StartMode.ORDINARY) app.error(AppKeys.START, conflict + "an engine cannot fork sessions");
         if (read.launching().hosting().storage())
-            app.error("storage", conflict + "keep the app's data on a shared volume or file system");
+            app.error(AppKeys.STORAGE, conflict + "keep the app's data on a shared volume or file system");
         if (read.launching().hosting().workingCopy())
-            app.error("working-copy", conflict + "sessions run in the app's own directory");
+            app.error(AppKeys.WORKING_COPY, conflict + "sessions run in the app's own directory");
         selected.get().validate(read, app);
     }
 }

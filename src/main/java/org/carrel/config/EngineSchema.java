@@ -2,11 +2,17 @@ package org.carrel.config;
 
 import java.util.Map;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.domain.app.App;
 
 /// The app settings of one engine. They are in a section that has the engine's name, such as `slurm:`.
 public interface EngineSchema {
-    String name();
+    /// Returns the declaration of the engine's section in an app or an option.
+    Setting<Void> keys();
+
+    default String name() {
+        return keys().key();
+    }
 
     /// Returns whether `image` may be the absolute path of an image file on the engine's machines.
     default boolean acceptsImageFiles() {

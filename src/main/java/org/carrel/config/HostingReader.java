@@ -38,13 +38,13 @@ public final class HostingReader {
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
             tree = YamlTreeParser.file(file, AppsDirectory.APP_SETTINGS_FILE, findings)
                     .orElse(tree);
-        SectionReader section = new SectionReader(tree, "", findings);
+        SectionReader section = new SectionReader(AppKeys.APPS.entry("bundle"), tree, "", findings);
         Hosting hosting = read(section, Optional.of(directory), Optional.empty(), false);
         if (findings.hasErrors())
             throw new IllegalArgumentException(findings.report().lines().getFirst());
         // A published version never changes, so a working copy is safe even if the app watches its files.
         return new Hosting(
-                hosting.storage(), hosting.workingCopy() || !section.has("working-copy"), hosting.wholeQuery());
+                hosting.storage(), hosting.workingCopy() || !section.has(AppKeys.WORKING_COPY), hosting.wholeQuery());
     }
 
     /// @param conflict describes a setting of the app that cannot be combined with `storage`
@@ -52,14 +52,14 @@ public final class HostingReader {
     ///     because it would turn those tokens off
     static Hosting read(
             SectionReader section, Optional<Path> directory, Optional<String> conflict, boolean hasSessionTokens) {
-        boolean isRequested = section.flag("storage");
-        if (isRequested) conflict.ifPresent(other -> section.error("storage", "cannot be used with " + other));
-        boolean isImplied = !section.has("storage")
+        boolean isRequested = section.find(AppKeys.STORAGE).orElse(false);
+        if (isRequested) conflict.ifPresent(other -> section.error(AppKeys.STORAGE, "cannot be used with " + other));
+        boolean isImplied = !section.has(AppKeys.STORAGE)
                 && conflict.isEmpty()
                 && directory.filter(it -> codeContains(it, SERVER_BOOKMARKS)).isPresent();
         if (isImplied && hasSessionTokens)
             section.warning(
-                    "storage",
+                    AppKeys.STORAGE,
                     "is needed for this app's server bookmarks, but turns off `session-tokens` for the app;"
                             + " set it to true or false");
         // In a working copy, an app that watches its data files would show stale data without warning.
@@ -67,13 +67,16 @@ public final class HostingReader {
                 directory.filter(it -> codeContains(it, WATCHES_FILES)).isPresent();
         return new Hosting(
                 isRequested || (isImplied && !hasSessionTokens),
-                section.flag("working-copy") || (!section.has("working-copy") && !watchesFiles),
-                section.flag("whole-query"));
+                section.find(AppKeys.WORKING_COPY).orElse(AppKeys.WORKING_COPY.defaultValue() && !watchesFiles),
+                section.get(AppKeys.WHOLE_QUERY));
     }
 
     /// Reads the settings of an app whose files are not on this machine, so that nothing can be inferred from them.
     static Hosting readExplicit(SectionReader section) {
-        return new Hosting(section.flag("storage"), section.flag("working-copy"), section.flag("whole-query"));
+        return new Hosting(
+                section.find(AppKeys.STORAGE).orElse(false),
+                section.find(AppKeys.WORKING_COPY).orElse(false),
+                section.get(AppKeys.WHOLE_QUERY));
     }
 
     /// Returns a description of the app setting that conflicts with `storage`, if any. Conflicts arise from two

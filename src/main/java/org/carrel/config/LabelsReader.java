@@ -3,6 +3,7 @@ package org.carrel.config;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingsTree;
 
 /// Reads a section of name-value pairs, which are either a node's labels or the labels that an app requires.
@@ -12,8 +13,8 @@ final class LabelsReader {
 
     private LabelsReader() {}
 
-    static Map<String, String> read(SectionReader section, String key) {
-        Map<String, String> labels = section.stringMap(key);
+    static Map<String, String> read(SectionReader section, Setting<Map<String, String>> key) {
+        Map<String, String> labels = section.get(key);
         if (labels.size() > MAX_LABELS)
             section.error(key, "has " + labels.size() + " labels; the maximum is " + MAX_LABELS);
         labels.forEach((name, value) -> {

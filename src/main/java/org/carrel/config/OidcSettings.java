@@ -1,5 +1,12 @@
 package org.carrel.config;
 
+import static org.carrel.base.yaml.ValueType.flag;
+import static org.carrel.base.yaml.ValueType.listOf;
+import static org.carrel.base.yaml.ValueType.mapOf;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.text;
+import static org.carrel.base.yaml.ValueType.variant;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.ValueParsers;
 
 /// The settings for signing in with an OpenID Connect provider.
@@ -48,9 +56,51 @@ public record OidcSettings(
     private static final Pattern PUBLIC_ISSUER = Pattern.compile(
             "https://(accounts\\.google\\.com|gitlab\\.com|orcid\\.org|cilogon\\.org|appleid\\.apple\\.com"
                     + "|[^/]+\\.auth0\\.com|login\\.microsoftonline\\.com/9188040d-6c67-4c5b-b112-36a304b66dad)(/.*)?");
-    private static final Pattern PORTAL = Pattern.compile("https?://[a-z0-9.\\[\\]:-]+");
-    private static final Function<String, String> ISSUER = ValueParsers.matching(
+    private static final Pattern PORTAL_FORMAT = Pattern.compile("https?://[a-z0-9.\\[\\]:-]+");
+    private static final Function<String, String> ISSUER_FORMAT = ValueParsers.matching(
             "https?://[^\\s/@?#]+(/[^\\s?#]*)?", "must be a URL such as https://login.lab.example/realms/lab");
+
+    static final Setting<Void> OIDC =
+            Setting.of("oidc", variant()).help("An OpenID Connect provider.").with(AllowRule.ALLOW);
+    private static final Setting<URI> ISSUER = OIDC.declare("issuer", parsedBy(ISSUER_FORMAT.andThen(URI::create)))
+            .describeDefault("required")
+            .help("The provider's issuer URL, exactly as the provider publishes it.");
+    private static final Setting<String> CLIENT_ID = OIDC.declare("client-id", text())
+            .describeDefault("required")
+            .help("The client ID that the provider assigned to Carrel.");
+    static final Setting<String> CLIENT_SECRET_FILE = OIDC.declare("client-secret-file", text())
+            .help("A file that contains the client secret. Only root needs to be able to read this file."
+                    + " Without a secret, Carrel acts as a public client.");
+    private static final Setting<List<String>> SCOPES = OIDC.declare("scopes", listOf(parsedBy(String::strip)))
+            .byDefault(List.of("openid", "profile", "email"))
+            .help("The scopes that Carrel requests. Add `offline_access` to [detect disabled"
+                    + " users](sign-in.md#detect-disabled-users).");
+    private static final Setting<String> USERNAME = OIDC.declare("username", text())
+            .byDefault(DEFAULT_USERNAME)
+            .describeDefault("{default}, or else `email`")
+            .help("The claim from which Carrel derives the name of a new user.");
+    private static final Setting<String> GROUPS_FROM = OIDC.declare("groups-from", text())
+            .byDefault("groups")
+            .help("The claim that contains the user's groups, such as `resource_access.carrel.roles` or"
+                    + " `https://lab.example/roles`.");
+    private static final Setting<Map<String, String>> PARAMETERS = OIDC.declare("parameters", mapOf(text()))
+            .help("Up to 16 additional parameters for the authorization request. For example, `{prompt: login}`"
+                    + " asks for the password at every sign-in.");
+    private static final Setting<Boolean> CONFIRM_BY_SIGN_IN = OIDC.declare("confirm-by-sign-in", flag())
+            .byDefault(false)
+            .help("If `true`, users can [confirm their identity](sign-in.md#confirm-identity) by signing in"
+                    + " again, even if the provider does not send the `auth_time` claim.");
+    private static final Setting<String> CA_FILE = OIDC.declare("ca-file", text())
+            .describeDefault("the [machine's trust store](config.md#outgoing-connections)")
+            .help("A PEM file with the CA certificate that signed the provider's certificate.");
+    private static final Setting<URI> PORTAL = OIDC.declare("portal", parsedBy(OidcSettings::portal))
+            .describeDefault("the [`public-url`](config.md) setting")
+            .help("The portal URL that Carrel uses with this provider. Set this key only if the URL differs"
+                    + " from `public-url`.");
+    private static final Setting<Boolean> SESSION_TOKENS = OIDC.declare("session-tokens", flag())
+            .byDefault(false)
+            .help("If `true`, each session receives an [access token for its"
+                    + " user](sign-in.md#pass-access-tokens-to-apps).");
 
     /// Returns the settings of the providers that use OpenID Connect.
     public static Stream<OidcSettings> of(List<ProviderSettings> providers) {
@@ -61,21 +111,21 @@ public record OidcSettings(
     }
 
     static OidcSettings read(SectionReader section, Path base) {
-        for (String needed : List.of("issuer", "client-id"))
+        for (Setting<?> needed : List.of(ISSUER, CLIENT_ID))
             if (!section.has(needed)) section.error(needed, "is missing");
         return new OidcSettings(
-                section.value("issuer", ISSUER.andThen(URI::create)).orElse(URI.create("https://missing.invalid")),
-                section.string("client-id").orElse("missing"),
-                section.file("client-secret-file", base),
-                section.list("scopes", String::strip).orElse(List.of("openid", "profile", "email")),
-                section.string("username").orElse(DEFAULT_USERNAME),
-                section.string("groups-from").orElse("groups"),
-                section.value("portal", OidcSettings::portal),
-                section.flag("session-tokens"),
-                section.file("ca-file", base),
+                section.find(ISSUER).orElse(URI.create("https://missing.invalid")),
+                section.find(CLIENT_ID).orElse("missing"),
+                section.file(CLIENT_SECRET_FILE, base),
+                section.get(SCOPES),
+                section.get(USERNAME),
+                section.get(GROUPS_FROM),
+                section.find(PORTAL),
+                section.get(SESSION_TOKENS),
+                section.file(CA_FILE, base),
                 AllowRule.read(section),
                 parameters(section),
-                section.flag("confirm-by-sign-in"));
+                section.get(CONFIRM_BY_SIGN_IN));
     }
 
     @Override
@@ -108,17 +158,17 @@ public record OidcSettings(
     }
 
     private static Map<String, String> parameters(SectionReader section) {
-        Map<String, String> parameters = section.stringMap("parameters");
+        Map<String, String> parameters = section.get(PARAMETERS);
         if (parameters.size() > MAX_PARAMETERS)
-            section.error("parameters", "can have at most " + MAX_PARAMETERS + " parameters");
+            section.error(PARAMETERS, "can have at most " + MAX_PARAMETERS + " parameters");
         for (String name : parameters.keySet())
             if (RESERVED_PARAMETER.matcher(name).matches())
-                section.error("parameters", "cannot contain " + name + ", because Carrel controls that parameter");
+                section.error(PARAMETERS, "cannot contain " + name + ", because Carrel controls that parameter");
         return Map.copyOf(parameters);
     }
 
     static URI portal(String text) {
-        if (!PORTAL.matcher(text).matches())
+        if (!PORTAL_FORMAT.matcher(text).matches())
             throw new InvalidValueException("must be a URL without a path, such as https://r.lab.example", text);
         return URI.create(text);
     }

@@ -1,5 +1,9 @@
 package org.carrel.config;
 
+import static org.carrel.base.yaml.ValueType.listOf;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,34 +14,62 @@ import java.util.Optional;
 import org.carrel.base.json.Json;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.base.yaml.ValueParsers;
+import org.carrel.base.yaml.ValueType;
 import org.carrel.domain.portal.AccentColor;
 import org.carrel.domain.portal.Branding;
 
 /// Reads the `portal` section, which defines the organization's branding.
 public final class PortalReader {
     /// The resource that lists, by code, the languages into which the pages are translated.
-    private static final String LANGUAGES = "/web/messages/languages.json";
+    private static final String LANGUAGES_FILE = "/web/messages/languages.json";
+
+    static final Setting<Void> PORTAL = Setting.of("portal", section())
+            .scope(SettingScope.GATEWAYS)
+            .live()
+            .help("The name, logo and languages of the portal.");
+    private static final Setting<String> NAME = PORTAL.declare(
+                    "name", parsedBy(text -> text(text, 1, Branding.MAX_NAME_LENGTH)))
+            .byDefault(Branding.DEFAULT.name())
+            .help("The site name that appears in the header and title of every page, up to 40 characters.");
+    private static final Setting<String> LOGO = PORTAL.declare("logo", ValueType.text())
+            .describeDefault("Carrel's logo")
+            .help("The logo in the page header, on the sign-in page and in the browser tab. The logo can be an"
+                    + " `.svg`, `.png`, `.jpg` or `.webp` file of up to 512 KiB.");
+    private static final Setting<AccentColor> COLOR = PORTAL.declare("color", parsedBy(PortalReader::color))
+            .describeDefault("`\"#14634a\"`")
+            .help("The color of links and buttons. Put the value in quotes. Carrel derives the color for the"
+                    + " dark theme automatically. If a color is too pale to read, Carrel rejects it and suggests the"
+                    + " closest readable color.");
+    private static final Setting<List<String>> LANGUAGES = PORTAL.declare(
+                    "languages", listOf(parsedBy(PortalReader::language)))
+            .describeDefault("`[en, fr]`")
+            .help("The languages that users can select. If the browser requests none of these languages, Carrel"
+                    + " uses the first language in the list.");
+    private static final Setting<String> CONTACT = PORTAL.declare(
+                    "contact", parsedBy(text -> text(text, 0, Branding.MAX_CONTACT_LENGTH)))
+            .help("Contact information for the footer of every page, up to 200 characters. Email addresses and"
+                    + " URLs in the text become links.");
 
     private PortalReader() {}
 
     static Branding read(SectionReader top, Path base) {
-        SectionReader section = top.sectionOrEmpty("portal");
-        Branding defaults = Branding.DEFAULT;
-        Optional<Path> logo = section.value("logo", text -> section.fileAt("logo", base, logo(text)));
+        SectionReader section = top.sectionOrEmpty(PORTAL);
+
+        Optional<Path> logo = section.value(LOGO, text -> section.fileAt(LOGO, base, logo(text)));
         if (logo.isPresent() && Logos.at(logo.get()).isEmpty())
             section.warning(
-                    "logo",
+                    LOGO,
                     "must be a readable file of at most 512K; check the file " + logo.get()
                             + ". Until this is fixed, pages show the Carrel logo");
         Branding branding = new Branding(
-                section.value("name", text -> text(text, 1, Branding.MAX_NAME_LENGTH))
-                        .orElse(defaults.name()),
+                section.get(NAME),
                 logo.map(Path::toString),
-                section.value("color", PortalReader::color),
-                section.list("languages", PortalReader::language).orElse(defaults.languages()),
-                section.value("contact", text -> text(text, 0, Branding.MAX_CONTACT_LENGTH))
-                        .orElse(defaults.contact()));
+                section.find(COLOR),
+                section.get(LANGUAGES),
+                section.find(CONTACT).orElse(Branding.DEFAULT.contact()));
         section.rejectUnknownKeys();
         return branding;
     }
@@ -65,13 +97,13 @@ public final class PortalReader {
     }
 
     public static List<String> languages() {
-        try (InputStream file = PortalReader.class.getResourceAsStream(LANGUAGES)) {
+        try (InputStream file = PortalReader.class.getResourceAsStream(LANGUAGES_FILE)) {
             if (file == null) return List.of("en"); // Carrel was built without its web pages.
             List<String> codes = new ArrayList<>();
             Json.readTree(file.readAllBytes()).fieldNames().forEachRemaining(codes::add);
             return codes;
         } catch (IOException broken) {
-            throw new UncheckedIOException("could not read a file that is part of Carrel: " + LANGUAGES, broken);
+            throw new UncheckedIOException("could not read a file that is part of Carrel: " + LANGUAGES_FILE, broken);
         }
     }
 

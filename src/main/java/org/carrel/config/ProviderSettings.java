@@ -1,5 +1,12 @@
 package org.carrel.config;
 
+import static org.carrel.base.yaml.ValueType.listOf;
+import static org.carrel.base.yaml.ValueType.mapOf;
+import static org.carrel.base.yaml.ValueType.namedSections;
+import static org.carrel.base.yaml.ValueType.oneOf;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.text;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,7 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.ValueParsers;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.domain.user.GroupMapping;
 import org.carrel.domain.user.ProviderId;
 import org.carrel.domain.user.RegisteredUser;
@@ -21,7 +29,27 @@ import org.carrel.domain.user.RegisteredUser;
 public record ProviderSettings(ProviderId id, String title, GroupMapping groups, Mechanism mechanism) {
     static final int MAX_PROVIDERS = 16;
     private static final int MAX_TITLE_LENGTH = 60;
-    private static final List<String> KINDS = List.of("oidc", "ldap", "pam", "header");
+    private static final List<Setting<Void>> VARIANTS =
+            List.of(OidcSettings.OIDC, LdapSettings.LDAP, PamSettings.PAM, HeaderSettings.HEADER);
+    private static final List<String> KINDS =
+            VARIANTS.stream().map(Setting::key).toList();
+
+    static final Setting<Void> PROVIDERS = Setting.of("providers", namedSections())
+            .scope(SettingScope.SHARED)
+            .help("The [identity providers](sign-in.md) through which users sign in with their existing" + " accounts.")
+            .with(VARIANTS);
+    private static final Setting<Map<String, List<String>>> GROUPS = PROVIDERS
+            .declare("groups", mapOf(listOf(text())).or(listOf(text())))
+            .help("A mapping from Carrel's groups to the provider's groups, or a list of the groups that have"
+                    + " the same name in both.");
+    private static final Setting<String> KIND = PROVIDERS
+            .declare("kind", oneOf(KINDS))
+            .describeDefault("required")
+            .help("The type of provider: `oidc`, `ldap`, `pam` or `header`.");
+    private static final Setting<String> TITLE = PROVIDERS
+            .declare("title", parsedBy(ProviderSettings::title))
+            .describeDefault("the provider's name")
+            .help("The label of the sign-in button, up to 60 characters.");
 
     /// The settings that are specific to the provider's authentication mechanism.
     public sealed interface Mechanism permits OidcSettings, LdapSettings, PamSettings, HeaderSettings {
@@ -34,12 +62,12 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
     /// @param signIn the `sign-in` section
     static List<ProviderSettings> read(SectionReader signIn, Path base) {
         List<ProviderSettings> providers = new ArrayList<>();
-        SectionReader section = signIn.sectionOrEmpty("providers");
+        SectionReader section = signIn.sectionOrEmpty(PROVIDERS);
         if (section.keys().size() > MAX_PROVIDERS)
-            signIn.error("providers", "can have at most " + MAX_PROVIDERS + " providers");
+            signIn.error(PROVIDERS, "can have at most " + MAX_PROVIDERS + " providers");
         for (String name : section.keys()) {
             Optional<ProviderId> id = id(section, name);
-            Optional<SectionReader> inner = section.section(name);
+            Optional<SectionReader> inner = section.section(PROVIDERS.entry(name));
             if (id.isPresent() && inner.isPresent())
                 readProvider(id.get(), inner.get(), base).ifPresent(providers::add);
         }
@@ -55,17 +83,17 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
             return Optional.of(new ProviderId(name));
         } catch (IllegalArgumentException invalid) {
             section.error(
-                    name,
+                    PROVIDERS.entry(name),
                     "is not a valid provider name; use 1 to 32 characters (a-z, 0-9 and -), starting with a letter");
             return Optional.empty();
         }
     }
 
     private static Optional<ProviderSettings> readProvider(ProviderId id, SectionReader section, Path base) {
-        String title = section.value("title", ProviderSettings::title).orElse(id.value());
+        String title = section.find(TITLE).orElse(id.value());
         GroupMapping groups = groups(section);
-        Optional<String> kind = section.value("kind", ValueParsers.oneOf(KINDS));
-        if (!section.has("kind")) section.error("kind", "is missing; set it to one of " + String.join(", ", KINDS));
+        Optional<String> kind = section.find(KIND);
+        if (!section.has(KIND)) section.error(KIND, "is missing; set it to one of " + String.join(", ", KINDS));
         if (kind.isEmpty()) return Optional.empty();
         Mechanism mechanism = switch (kind.get()) {
             case "oidc" -> OidcSettings.read(section, base);
@@ -81,22 +109,22 @@ public record ProviderSettings(ProviderId id, String title, GroupMapping groups,
     /// groups have the same names in Carrel and at the provider.
     private static GroupMapping groups(SectionReader section) {
         Map<String, Set<String>> providerGroups = new LinkedHashMap<>();
-        if (section.isSection("groups")) {
-            SectionReader inner = section.sectionOrEmpty("groups");
+        if (section.isSection(GROUPS)) {
+            SectionReader inner = section.sectionOrEmpty(GROUPS);
             for (String localGroup : inner.keys()) {
                 try {
                     AppReader.group(localGroup);
                 } catch (IllegalArgumentException wrong) {
-                    inner.error(localGroup, String.valueOf(wrong.getMessage()));
+                    inner.error(GROUPS.entry(localGroup), String.valueOf(wrong.getMessage()));
                 }
-                inner.list(localGroup, String::strip)
+                inner.list(GROUPS.entry(localGroup), String::strip)
                         .ifPresent(names -> providerGroups.put(localGroup, new HashSet<>(names)));
             }
         } else
-            section.list("groups", AppReader::group)
+            section.list(GROUPS, AppReader::group)
                     .ifPresent(names -> names.forEach(name -> providerGroups.put(name, Set.of(name))));
         if (providerGroups.size() > RegisteredUser.MAX_GROUPS) {
-            section.error("groups", "can have at most " + RegisteredUser.MAX_GROUPS + " groups");
+            section.error(GROUPS, "can have at most " + RegisteredUser.MAX_GROUPS + " groups");
             return GroupMapping.NONE;
         }
         return new GroupMapping(providerGroups);

@@ -18,54 +18,53 @@ record ResourceReader(
         Optional<Integer> cpuLimit,
         Optional<Long> memoryLimit) {
     private static final String UNLIMITED = "unlimited";
-    private static final long MIN_MEMORY = 16L << 20;
-    private static final long MAX_MEMORY = 1L << 50;
+    static final long MIN_MEMORY = 16L << 20;
+    static final long MAX_MEMORY = 1L << 50;
     /// The smallest CPU quota that the kernel supports, in thousandths of a core.
     private static final int MIN_CPU_LIMIT = 10;
 
     /// Reads an app's own settings. Without `memory`, a `memory-limit` below the default also lowers the demand.
     static ResourceReader readApp(SectionReader section, Resources defaults) {
-        ResourceReader read = parse(section, defaults);
+        ResourceReader read = parse(section);
         read.checkLimits(section, read.appDemand(defaults));
         return read;
     }
 
     /// @param defaults the values to use for omitted settings
     static ResourceReader read(SectionReader section, Resources defaults) {
-        ResourceReader read = parse(section, defaults);
+        ResourceReader read = parse(section);
         read.checkLimits(section, read.demand(defaults));
         return read;
     }
 
-    private static ResourceReader parse(SectionReader section, Resources defaults) {
+    private static ResourceReader parse(SectionReader section) {
         return new ResourceReader(
-                section.value("cpu", Quantities::cpuMillis),
-                section.has("memory")
-                        ? Optional.of(section.bytes("memory", MIN_MEMORY, MAX_MEMORY, defaults.memoryBytes()))
-                        : Optional.empty(),
-                section.has("gpus")
-                        ? Optional.of(section.number("gpus", 0, NvidiaGpus.MAX_GPUS, defaults.gpus()))
-                        : Optional.empty(),
-                section.value("cpu-limit", ResourceReader::cpuLimit),
-                section.value("memory-limit", word -> word.equals(UNLIMITED) ? 0L : Quantities.bytes(word)));
+                section.find(AppKeys.CPU),
+                section.find(AppKeys.MEMORY),
+                section.find(AppKeys.GPUS),
+                section.find(AppKeys.CPU_LIMIT),
+                section.find(AppKeys.MEMORY_LIMIT));
     }
 
     private void checkLimits(SectionReader section, Resources demand) {
         if (memoryLimit.orElse(0L) > 0 && memoryLimit.get() < demand.memoryBytes())
             section.error(
-                    "memory-limit",
+                    AppKeys.MEMORY_LIMIT,
                     "must be at least as large as the `memory` setting (" + Quantities.format(demand.memoryBytes())
                             + "), which is the amount reserved for each session");
         if (cpuLimit.orElse(0) > 0 && cpuLimit.get() < demand.cpuMillis())
             section.error(
-                    "cpu-limit",
+                    AppKeys.CPU_LIMIT,
                     "must be at least as large as the `cpu` setting, which is"
                             + " the number of cores reserved for each session");
     }
 
     Resources appDemand(Resources defaults) {
         long limit = memoryLimit.filter(it -> it > 0).orElse(MAX_MEMORY);
-        return demand(new Resources(defaults.cpuMillis(), Math.clamp(limit, MIN_MEMORY, defaults.memoryBytes())));
+        return demand(new Resources(
+                defaults.cpuMillis(),
+                Math.clamp(limit, MIN_MEMORY, defaults.memoryBytes()),
+                AppKeys.GPUS.defaultValue()));
     }
 
     private Resources demand(Resources defaults) {
@@ -79,7 +78,11 @@ record ResourceReader(
         return new Guarantees(cpuMillis.isPresent(), memoryBytes.isPresent());
     }
 
-    private static int cpuLimit(String word) {
+    static long parseMemoryLimit(String word) {
+        return word.equals(UNLIMITED) ? 0L : Quantities.bytes(word);
+    }
+
+    static int parseCpuLimit(String word) {
         if (word.equals(UNLIMITED)) return 0;
         int millis = Quantities.cpuMillis(word);
         if (millis < MIN_CPU_LIMIT) throw new InvalidValueException("must be at least 0.01 cores", word);

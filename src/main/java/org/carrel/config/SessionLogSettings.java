@@ -11,8 +11,6 @@ public record SessionLogSettings(Duration keep, boolean syslog) {
 
     /// @param sessions the `sessions` section
     static SessionLogSettings read(SectionReader sessions) {
-        return new SessionLogSettings(
-                sessions.duration("logs", Duration.ofMinutes(10), Duration.ofDays(3660), DEFAULT.keep()),
-                sessions.flag("syslog"));
+        return new SessionLogSettings(sessions.get(CoreKeys.SESSIONS_LOGS), sessions.get(CoreKeys.SESSIONS_SYSLOG));
     }
 }

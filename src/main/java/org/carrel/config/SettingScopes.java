@@ -2,10 +2,10 @@ package org.carrel.config;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SettingsTree.Fields;
 import org.carrel.base.yaml.SettingsTree.Text;
@@ -13,50 +13,20 @@ import org.carrel.base.yaml.SettingsTree.Text;
 /// Assigns a [SettingScope] to every key of one settings tree. A rule covers a dotted path and everything below it, and
 /// the longest matching rule wins.
 final class SettingScopes {
-    private static final List<String> LOCAL = List.of(
-            "defaults",
-            "listen",
-            "node",
-            "cluster",
-            "log",
-            "sign-in.file",
-            "sessions.accounts",
-            "sessions.pam-service",
-            "sessions.private-ports",
-            "homes.shared",
-            "limits.disk-reserve",
-            "apps-directory",
-            "state-directory",
-            "run-directory");
-    private static final List<String> SHARED = List.of(
-            "apps",
-            "groups",
-            "hosts",
-            "public-url",
-            "sessions.domain",
-            "sessions.logs",
-            "sessions.syslog",
-            "sign-in.providers",
-            "cluster.strategy",
-            "cluster.elsewhere-after",
-            "limits",
-            "drain",
-            "upgrade-drain");
-    private static final List<String> GATEWAYS = List.of("tls", "trusted-proxies", "insecure", "mail", "portal");
 
     private final Fields tree;
     private final Map<String, SettingScope> rules = new HashMap<>();
 
     SettingScopes(SettingsSchema schema, Fields tree) {
         this.tree = tree;
-        LOCAL.forEach(path -> rules.put(path, SettingScope.LOCAL));
-        SHARED.forEach(path -> rules.put(path, SettingScope.SHARED));
-        GATEWAYS.forEach(path -> rules.put(path, SettingScope.GATEWAYS));
-        schema.sections().forEach(section -> rules.putAll(section.scopes(tree)));
+        schema.topLevel()
+                .byPath()
+                .forEach((path, setting) -> setting.scope().ifPresent(scope -> rules.put(path, scope)));
+        schema.sections().forEach(section -> rules.putAll(section.conditionalScopes(tree)));
         Fields apps = tree.section("apps");
         // Root reads the key of an attached RStudio Server, and the starter connects to its socket.
         for (String app : apps.values().keySet())
-            if (apps.section(app).get("rserver").isPresent()) rules.put("apps." + app, SettingScope.LOCAL);
+            if (apps.section(app).get(AppKeys.RSERVER.key()).isPresent()) rules.put("apps." + app, SettingScope.LOCAL);
         Fields providers = tree.section("sign-in").section("providers");
         for (String name : providers.values().keySet())
             addProvider("sign-in.providers." + name, providers.section(name));
@@ -67,7 +37,7 @@ final class SettingScopes {
             // The PAM helper runs as root.
             case "pam" -> rules.put(path, SettingScope.LOCAL);
             // Agents must know whether sessions receive tokens, but never contact the provider.
-            case "oidc" -> rules.put(path + ".client-secret-file", SettingScope.GATEWAYS);
+            case "oidc" -> rules.put(path + "." + OidcSettings.CLIENT_SECRET_FILE, SettingScope.GATEWAYS);
             default -> rules.put(path, SettingScope.GATEWAYS);
         }
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SettingsTree.Fields;
@@ -26,90 +27,6 @@ final class SettingsOverrides {
     static final String PREFIX = "CARREL_";
 
     private static final Pattern KIND_OF_APP = Pattern.compile("CARREL_APPS_([A-Z0-9][A-Z0-9_]*)_KIND");
-
-    /// The dotted paths of the core settings, such as `node.name`. App settings are not listed, because their paths
-    /// contain the app names from the settings file.
-    private static final List<String> CORE_PATHS = List.of(
-            "defaults",
-            "listen",
-            "hosts",
-            "public-url",
-            "sessions.accounts",
-            "sessions.domain",
-            "sessions.logs",
-            "sessions.pam-service",
-            "sessions.private-ports",
-            "sessions.syslog",
-            "sign-in.file",
-            "sign-in.providers",
-            "node.name",
-            "node.capacity.memory",
-            "node.capacity.cpu",
-            "node.capacity.gpus",
-            "node.capacity.sessions",
-            "node.capacity.starts",
-            "node.engine",
-            "node.overcommit",
-            "node.roles",
-            "node.labels",
-            "node.docker.socket",
-            "node.docker.images",
-            "node.docker.login",
-            "cluster.name",
-            "cluster.key",
-            "cluster.address",
-            "cluster.door",
-            "cluster.port",
-            "cluster.peers",
-            "cluster.peers-file",
-            "cluster.mdns",
-            "cluster.strategy",
-            "cluster.elsewhere-after",
-            "cluster.allow-differences",
-            "cluster.web.door",
-            "cluster.web.doors",
-            "limits.head-bytes",
-            "limits.headers",
-            "limits.connections",
-            "limits.connections-per-address",
-            "limits.head-timeout",
-            "limits.body-silence",
-            "limits.keep-alive",
-            "limits.connect-timeout",
-            "limits.answer-silence",
-            "limits.page-body",
-            "limits.websocket-frame",
-            "limits.log",
-            "limits.disk-reserve",
-            "limits.visitors",
-            "limits.visitors-per-address",
-            "drain",
-            "upgrade-drain",
-            "log",
-            "insecure",
-            "tls.certificate",
-            "tls.key",
-            "trusted-proxies",
-            "apps-directory",
-            "state-directory",
-            "run-directory",
-            "mail.server",
-            "mail.per-minute",
-            "mail.require-tls",
-            "mail.from",
-            "mail.user",
-            "mail.password-file",
-            "mail.ca-file",
-            "mail.oauth.token-url",
-            "mail.oauth.client-id",
-            "mail.oauth.scope",
-            "homes.shared",
-            "portal.name",
-            "portal.logo",
-            "portal.color",
-            "portal.languages",
-            "portal.contact",
-            "groups");
 
     /// Carrel's environment variables that are not settings. They are used by the launcher script, the command line
     /// and sessions.
@@ -136,14 +53,15 @@ final class SettingsOverrides {
 
     SettingsOverrides(SettingsSchema schema, SettingsReport.Collector findings) {
         this.globalPaths = paths(schema);
-        this.appKeys = schema.appKeys();
+        this.appKeys = schema.apps().children().stream().map(Setting::key).toList();
         this.findings = findings;
     }
 
+    /// Returns the dotted paths that can be overridden, except those of apps, which contain names from the file.
     static List<String> paths(SettingsSchema schema) {
-        List<String> all = new ArrayList<>(CORE_PATHS);
-        schema.sections().forEach(section -> all.addAll(section.paths()));
-        return all;
+        return schema.topLevel().paths(it -> !it.isSection()).stream()
+                .filter(path -> !path.equals(AppKeys.APPS.key()))
+                .toList();
     }
 
     Fields applyEnvironment(Fields file, Map<String, String> environment) {

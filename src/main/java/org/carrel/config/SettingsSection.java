@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.SourcePosition;
@@ -12,15 +14,19 @@ import org.carrel.base.yaml.SourcePosition;
 /// from `Feature.settings`, and gets the value with [Settings#of].
 /// @param <T> the parsed value, which must implement `equals` so that a reload can detect changes
 public abstract class SettingsSection<T> {
-    private final List<String> paths;
+    private final Setting<?> topLevel;
 
-    /// @param paths the dotted paths of the settings that environment variables and flags may override
-    protected SettingsSection(String... paths) {
-        this.paths = List.of(paths);
+    /// @param keys the feature's top-level keys; either all of its settings are live, or none
+    protected SettingsSection(Setting<?>... keys) {
+        this.topLevel = Setting.topLevel().with(keys);
+    }
+
+    List<Setting<?>> keys() {
+        return topLevel.children();
     }
 
     List<String> paths() {
-        return paths;
+        return topLevel.paths(it -> !it.isSection());
     }
 
     /// Reads the section. Absent settings get their defaults, and errors are reported to `top`.
@@ -31,13 +37,13 @@ public abstract class SettingsSection<T> {
 
     /// Returns whether changes to this section apply without restarting Carrel. If so, get the section's current
     /// value from `LiveAppCatalog.settings`.
-    protected boolean isReloadable() {
-        return false;
+    boolean isReloadable() {
+        return !topLevel.paths(Setting::isLive).isEmpty();
     }
 
-    /// Returns the scopes of this section's settings. Each entry covers a dotted path and everything below it.
-    /// @param top the top level of the settings file, for a scope that depends on other settings
-    protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
+    /// Returns the scopes that depend on other settings, by dotted path. They replace the declared scopes.
+    /// @param top the top level of the settings file
+    protected Map<String, SettingScope> conditionalScopes(SettingsTree.Fields top) {
         return Map.of();
     }
 
@@ -54,7 +60,8 @@ public abstract class SettingsSection<T> {
     /// Adds this section to the settings of a demo node. Unless this is overridden, the demo uses the defaults.
     public Settings addToDemo(Settings demo, boolean isFirstNode) {
         SettingsTree.Fields empty = SettingsTree.Fields.empty(SourcePosition.of("demo"));
-        return addTo(demo, new SectionReader(empty, "", new SettingsReport.Collector()), demo.stateDirectory());
+        return addTo(
+                demo, new SectionReader(topLevel, empty, "", new SettingsReport.Collector()), demo.stateDirectory());
     }
 
     Settings addTo(Settings core, SectionReader top, Path base) {

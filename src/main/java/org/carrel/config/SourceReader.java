@@ -11,29 +11,30 @@ import org.carrel.domain.app.Source;
 
 /// Reads the settings that define where an app's files come from: `source` and the keys that depend on it.
 final class SourceReader {
-    private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration MAX_INTERVAL = Duration.ofDays(7);
 
     private SourceReader() {}
 
     /// @param base the directory against which a relative path is resolved
     static Optional<Source> read(SectionReader section, Path base) {
-        List<String> prepare = section.arguments("prepare");
-        Optional<String> address = section.value("source", text -> address(section, text, base));
-        Optional<String> revision = section.string("revision");
+        List<String> prepare = section.get(AppKeys.PREPARE);
+        Optional<String> address = section.value(AppKeys.SOURCE, text -> address(section, text, base));
+        Optional<String> revision = section.find(AppKeys.REVISION);
         Optional<Source.Branch> branch = branch(section);
-        String folder = section.value("folder", SourceReader::folder).orElse("");
-        if (!section.has("source")) {
-            section.forbid(List.of("revision", "prepare", "branch", "folder"), "can only be used when `source` is set");
+        String folder = section.find(AppKeys.FOLDER).orElse("");
+        if (!section.has(AppKeys.SOURCE)) {
+            section.forbid(
+                    List.of(AppKeys.REVISION, AppKeys.PREPARE, AppKeys.BRANCH, AppKeys.FOLDER),
+                    "can only be used when `source` is set");
             return Optional.empty();
         }
-        if (section.has("path")) section.error("source", "cannot be used with `path`; set only one of the two");
+        if (section.has(AppKeys.PATH))
+            section.error(AppKeys.SOURCE, "cannot be used with `path`; set only one of the two");
         if (address.isEmpty()) return Optional.empty();
-        if (section.has("branch")) {
-            section.forbid(List.of("revision"), "cannot be used with `branch`; set only one of the two");
+        if (section.has(AppKeys.BRANCH)) {
+            section.forbid(List.of(AppKeys.REVISION), "cannot be used with `branch`; set only one of the two");
             if (!Source.isArchive(address.get()))
                 return branch.map(_ -> new Source(address.get(), "", prepare, folder, branch));
-            section.error("branch", "cannot be used with an archive; set `revision` instead");
+            section.error(AppKeys.BRANCH, "cannot be used with an archive; set `revision` instead");
             return Optional.empty();
         }
         if (revision.filter(it -> Source.isRevision(address.get(), it)).isEmpty()) {
@@ -41,8 +42,8 @@ final class SourceReader {
                     ? "the archive's SHA-256 checksum (64 hex digits, from sha256sum FILE)"
                     : "a full commit ID (40 hex digits, from git rev-parse HEAD)";
             section.error(
-                    section.has("revision") ? "revision" : "source",
-                    (section.has("revision") ? "must be " : "requires `revision` to be set to ") + what
+                    section.has(AppKeys.REVISION) ? AppKeys.REVISION : AppKeys.SOURCE,
+                    (section.has(AppKeys.REVISION) ? "must be " : "requires `revision` to be set to ") + what
                             + ", so that every node runs the same code"
                             + (Source.isArchive(address.get()) ? "" : "; to deploy a branch, set `branch` instead"));
             return Optional.empty();
@@ -51,17 +52,17 @@ final class SourceReader {
     }
 
     private static Optional<Source.Branch> branch(SectionReader section) {
-        Optional<Duration> interval = Optional.of(section.duration("follow", MIN_INTERVAL, MAX_INTERVAL, Duration.ZERO))
-                .filter(Duration::isPositive);
-        if (!section.has("branch")) section.forbid(List.of("follow"), "can only be used when `branch` is set");
-        return section.value("branch", name -> {
+        Optional<Duration> interval = section.find(AppKeys.FOLLOW);
+        if (!section.has(AppKeys.BRANCH))
+            section.forbid(List.of(AppKeys.FOLLOW), "can only be used when `branch` is set");
+        return section.value(AppKeys.BRANCH, name -> {
             if (!Source.Branch.isName(name))
                 throw new InvalidValueException("must be the name of a Git branch, such as main", name);
             return new Source.Branch(name, interval);
         });
     }
 
-    private static String folder(String text) {
+    static String folder(String text) {
         String folder = text.replaceFirst("/$", "");
         if (!Source.isFolder(folder))
             throw new InvalidValueException("must be a relative path inside the source, such as apps/geyser", text);
@@ -71,7 +72,7 @@ final class SourceReader {
     private static String address(SectionReader section, String text, Path base) {
         String address = text.contains("://")
                 ? text
-                : section.fileAt("source", base, text).toString();
+                : section.fileAt(AppKeys.SOURCE, base, text).toString();
         if (!Source.isAddress(address))
             throw new InvalidValueException(
                     "must be a path, or the URL of a Git repository or archive (with no password in the URL), such"

@@ -6,8 +6,8 @@ import java.util.List;
 /// The sets of default settings, oldest first. An installation keeps the set that it started with, so an upgrade does
 /// not change its behavior (docs/adr/0086).
 ///
-/// To change a default for new installations, add a constant unless the latest one is still unreleased. Then choose the
-/// default with [#isAtLeast] where the setting is read.
+/// To change a default for new installations, add a constant unless the latest one is still unreleased. Then declare
+/// the new default with `Setting.Builder.changedIn`.
 public enum Defaults {
     /// The defaults of all versions up to 0.10.
     V0_10("0.10"),

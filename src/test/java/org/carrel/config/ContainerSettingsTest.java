@@ -93,7 +93,7 @@ class ContainerSettingsTest {
                         "apps.f.container.volumes must be a path that does not contain \"..\", not /srv/../root",
                         "apps.g.container.volumes must have the form HOST_PATH[:CONTAINER_PATH[:MODE]], where MODE is ro or rw (for example, /srv/data:/data:ro), not \"/srv:/srv:rx\"",
                         "apps.h.start cannot be \"fork\" for a container app; set it to \"ordinary\", or remove the image",
-                        "apps.i.container.pull must be \"missing\", \"always\" or \"never\", not \"sometimes\"",
+                        "apps.i.container.pull must be `missing`, `always` or `never`, not \"sometimes\"",
                         "unknown key \"privileged\" in apps.i.container",
                         "apps.j.container.labels contains the invalid label \"org.carrel.session\"; label names cannot contain spaces or `=`. Each value must be a single line. The prefix org.carrel. is reserved for Carrel");
     }

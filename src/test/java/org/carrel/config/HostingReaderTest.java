@@ -74,7 +74,10 @@ class HostingReaderTest {
         SettingsReport.Collector findings = new SettingsReport.Collector();
         Path file = Files.writeString(app.resolve("carrel.yaml"), "storage: true");
         SectionReader section = new SectionReader(
-                YamlTreeParser.file(file, "carrel.yaml", findings).orElseThrow(), "", findings);
+                AppKeys.APPS.entry("a"),
+                YamlTreeParser.file(file, "carrel.yaml", findings).orElseThrow(),
+                "",
+                findings);
         HostingReader.read(
                 section,
                 Optional.empty(),

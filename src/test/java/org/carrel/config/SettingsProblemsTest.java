@@ -90,7 +90,7 @@ class SettingsProblemsTest {
                         "carrel.yaml:1:43: error: portal.color is too light to read on a light background (\"#ffcc00\" has a contrast ratio below 4.5:1); the closest readable color is \"#7f6600\"",
                         "carrel.yaml:1:70: error: portal.languages must be one of en, fr, not \"de\"",
                         "carrel.yaml:3:15: error: notices.one.text has an invalid entry for \"de\"; the language must be en or fr. The text must have 1 to 400 characters",
-                        "carrel.yaml:3:36: error: notices.one.kind must be info or warning, not \"loud\"",
+                        "carrel.yaml:3:36: error: notices.one.kind must be `info` or `warning`, not \"loud\"",
                         "carrel.yaml:4:8: error: notices.two.text is missing; set it to the message that users should see",
                         "carrel.yaml:4:40: error: notices.two.until must be later than the time in `from`");
     }

@@ -16,10 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.mail.MailSettings;
-import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.SettingsReport;
-import org.carrel.base.yaml.SettingsTree;
-import org.carrel.base.yaml.SourcePosition;
 import org.carrel.cluster.PeerUrl;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.Settings.Limits;
@@ -749,8 +745,7 @@ class SettingsTest {
 
     @Test
     void every_key_of_the_reader_can_be_given_by_variable() {
-        SectionReader sectionReader = new SectionReader(
-                SettingsTree.Fields.empty(SourcePosition.of("x")), "", new SettingsReport.Collector());
+
         for (String path : SettingsOverrides.paths(Features.ALL.schema()))
             assertThat(SettingsOverrides.variableOf(List.of(path.split("\\.")))).matches("CARREL_[A-Z_]+");
         // Check the keys one at a time, because there are more keys than a report can hold findings.
@@ -758,7 +753,6 @@ class SettingsTest {
             assertThat(fixture().flag(path, "[").findings())
                     .noneMatch(line -> line.contains("unknown key"))
                     .anyMatch(line -> line.startsWith("--" + path + ":"));
-        assertThat(sectionReader.keys()).isEmpty();
     }
 
     @Test

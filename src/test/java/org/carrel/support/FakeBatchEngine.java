@@ -12,6 +12,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.base.Alert;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.ValueType;
+import org.carrel.config.AppKeys;
 import org.carrel.config.EngineSchema;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.App;
@@ -33,6 +36,13 @@ import org.carrel.server.NodeContext;
 /// A feature with the engine `batch`, whose jobs wait forever. The queue `short` allows no GPUs, and is closed to all
 /// users but Ada. The queue `closed` allows nothing.
 public final class FakeBatchEngine implements Feature, EngineProvider, EngineSchema, Engine, EngineChoices {
+    private static final Setting<Void> BATCH =
+            Setting.of("batch", ValueType.section()).help("The job.");
+    private static final Setting<String> QUEUE =
+            BATCH.declare("queue", ValueType.text()).help("The queue.");
+    private static final Setting<ObjectNode> EXTRA =
+            BATCH.declare("extra", ValueType.json()).help("Other fields.");
+
     public final Map<SessionId, Submission> jobs = new ConcurrentHashMap<>();
 
     /// Returns the features of the program, and this one.
@@ -74,8 +84,13 @@ public final class FakeBatchEngine implements Feature, EngineProvider, EngineSch
     }
 
     @Override
+    public Setting<Void> keys() {
+        return BATCH;
+    }
+
+    @Override
     public String name() {
-        return "batch";
+        return BATCH.key();
     }
 
     @Override
@@ -86,15 +101,15 @@ public final class FakeBatchEngine implements Feature, EngineProvider, EngineSch
     @Override
     public Map<String, String> readOptions(SectionReader section, boolean isTrusted) {
         Map<String, String> values = new HashMap<>();
-        section.string("queue").ifPresent(queue -> values.put("queue", queue));
-        section.json("extra").map(ObjectNode::toString).ifPresent(json -> values.put("extra", json));
-        if (!isTrusted) section.forbid(List.of("extra"), "is only for administrators");
+        section.find(QUEUE).ifPresent(queue -> values.put("queue", queue));
+        section.find(EXTRA).map(ObjectNode::toString).ifPresent(json -> values.put("extra", json));
+        if (!isTrusted) section.forbid(List.of(EXTRA), "is only for administrators");
         return values;
     }
 
     @Override
     public void validate(App app, SectionReader section) {
-        section.forbid(List.of("seats"), "is not supported");
+        section.forbid(List.of(AppKeys.SEATS), "is not supported");
     }
 
     @Override

@@ -1,5 +1,11 @@
 package org.carrel.base.mail;
 
+import static org.carrel.base.yaml.ValueType.flag;
+import static org.carrel.base.yaml.ValueType.number;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+import static org.carrel.base.yaml.ValueType.text;
+
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +14,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.domain.user.MailAddress;
 
 /// The settings of the SMTP server through which Carrel sends email.
@@ -31,7 +39,7 @@ public record MailSettings(
     /// The limit of Microsoft 365.
     private static final int DEFAULT_PER_MINUTE = 30;
 
-    private static final Pattern SERVER =
+    private static final Pattern SERVER_FORMAT =
             Pattern.compile("smtps?://([A-Za-z0-9.-]+|\\[[0-9a-fA-F:.]+\\])(:\\d{1,5})?/?");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1\\]");
     /// The port for message submission (RFC 6409).
@@ -39,14 +47,46 @@ public record MailSettings(
     /// The port for message submission over implicit TLS (RFC 8314).
     private static final int TLS_SUBMISSION_PORT = 465;
 
+    public static final Setting<Void> MAIL = Setting.of("mail", section())
+            .scope(SettingScope.GATEWAYS)
+            .help("The mail server for invitations and alerts.");
+    private static final Setting<URI> SERVER = MAIL.declare("server", parsedBy(MailSettings::server))
+            .help("The URL of the SMTP server, such as `smtp://mail.lab.example:587`. For implicit TLS, use a"
+                    + " URL such as `smtps://mail.lab.example:465`.");
+    private static final Setting<MailAddress> FROM = MAIL.declare("from", parsedBy(MailSettings::address))
+            .help("The sender address of Carrel's emails. This key is required if you set `mail.server`.");
+    private static final Setting<String> USER = MAIL.declare("user", text()).help("The user name for the SMTP server.");
+    private static final Setting<String> PASSWORD_FILE = MAIL.declare("password-file", text())
+            .help("A file that contains the password for the SMTP server, or the client secret for OAuth.");
+    private static final Setting<Integer> PER_MINUTE = MAIL.declare("per-minute", number(10, 60_000))
+            .byDefault(DEFAULT_PER_MINUTE)
+            .help("The maximum number of emails that each node sends in a minute, from {range}. The default is"
+                    + " the limit of Microsoft 365. If your server allows more, raise it to send long lists faster.");
+    private static final Setting<Boolean> REQUIRE_TLS = MAIL.declare("require-tls", flag())
+            .describeDefault("`true`, or `false` for a server on a loopback address")
+            .help("If `true`, Carrel sends mail to an `smtp://` server only after STARTTLS has succeeded.");
+    private static final Setting<String> CA_FILE = MAIL.declare("ca-file", text())
+            .help("A PEM file with the CA certificate for the SMTP server. Set this key if a private"
+                    + " certificate authority signed the server's certificate.");
+    private static final Setting<Void> OAUTH =
+            MAIL.declare("oauth", section()).help("Authentication to the mail server with OAuth.");
+    private static final Setting<URI> TOKEN_URL = OAUTH.declare("token-url", parsedBy(OAuth::url))
+            .help("The URL of the token endpoint. Set it if Carrel must authenticate to the SMTP server with"
+                    + " OAuth instead of a password.");
+    private static final Setting<String> CLIENT_ID =
+            OAUTH.declare("client-id", text()).help("The client ID for OAuth.");
+    private static final Setting<String> SCOPE = OAUTH.declare("scope", text())
+            .byDefault("https://outlook.office365.com/.default")
+            .help("The scope that Carrel requests for the OAuth access token.");
+
     /// An OAuth client that may send mail as `user`.
     public record OAuth(URI tokenUrl, String clientId, String scope) {
         private static Optional<OAuth> read(SectionReader section) {
-            Optional<URI> url = section.value("token-url", OAuth::url);
-            Optional<String> client = section.string("client-id");
-            String scope = section.string("scope").orElse("https://outlook.office365.com/.default");
+            Optional<URI> url = section.find(TOKEN_URL);
+            Optional<String> client = section.find(CLIENT_ID);
+            String scope = section.get(SCOPE);
             section.rejectUnknownKeys();
-            for (String needed : List.of("token-url", "client-id"))
+            for (Setting<?> needed : List.of(TOKEN_URL, CLIENT_ID))
                 if (!section.has(needed)) section.error(needed, "is missing");
             return url.flatMap(it -> client.map(id -> new OAuth(it, id, scope)));
         }
@@ -64,34 +104,34 @@ public record MailSettings(
 
     /// Returns the settings, or reports an error and returns empty if a required setting is missing.
     public static Optional<MailSettings> read(SectionReader section, Path base) {
-        Optional<URI> server = section.value("server", MailSettings::server);
-        Optional<MailAddress> from = section.value("from", MailSettings::address);
-        Optional<String> user = section.string("user");
-        Optional<Path> password = file(section, "password-file", base);
-        Optional<Path> authorities = file(section, "ca-file", base);
-        Optional<OAuth> oauth = section.section("oauth").flatMap(OAuth::read);
+        Optional<URI> server = section.find(SERVER);
+        Optional<MailAddress> from = section.find(FROM);
+        Optional<String> user = section.find(USER);
+        Optional<Path> password = file(section, PASSWORD_FILE, base);
+        Optional<Path> authorities = file(section, CA_FILE, base);
+        Optional<OAuth> oauth = section.section(OAUTH).flatMap(OAuth::read);
         if (oauth.isPresent() && user.isEmpty())
-            section.error("oauth", "requires `user` (the mailbox) and `password-file` (the client secret)");
+            section.error(OAUTH, "requires `user` (the mailbox) and `password-file` (the client secret)");
         boolean isLoopback =
                 server.filter(it -> LOOPBACK.matcher(it.getHost()).matches()).isPresent();
-        boolean requireTls = section.has("require-tls") ? section.flag("require-tls") : !isLoopback;
-        int perMinute = section.number("per-minute", 10, 60_000, DEFAULT_PER_MINUTE);
+        boolean requireTls = section.find(REQUIRE_TLS).orElse(!isLoopback);
+        int perMinute = section.get(PER_MINUTE);
         section.rejectUnknownKeys();
-        if (!section.has("server")) section.error("server", "is missing");
-        if (!section.has("from")) section.error("from", "is missing");
-        if (user.isPresent() != password.isPresent() && section.has("user") != section.has("password-file"))
-            section.error(user.isPresent() ? "password-file" : "user", "is missing");
+        if (!section.has(SERVER)) section.error(SERVER, "is missing");
+        if (!section.has(FROM)) section.error(FROM, "is missing");
+        if (user.isPresent() != password.isPresent() && section.has(USER) != section.has(PASSWORD_FILE))
+            section.error(user.isPresent() ? PASSWORD_FILE : USER, "is missing");
         if (server.isEmpty() || from.isEmpty()) return Optional.empty();
         if (user.isPresent()
                 && !requireTls
                 && !isLoopback
                 && server.get().getScheme().equals("smtp"))
-            section.error("require-tls", "must be true when a password is sent to the mail server");
+            section.error(REQUIRE_TLS, "must be true when a password is sent to the mail server");
         return Optional.of(
                 new MailSettings(server.get(), requireTls, from.get(), user, password, authorities, oauth, perMinute));
     }
 
-    private static Optional<Path> file(SectionReader section, String key, Path base) {
+    private static Optional<Path> file(SectionReader section, Setting<String> key, Path base) {
         Optional<Path> file = section.file(key, base);
         if (file.isPresent() && Files.notExists(file.get()))
             section.error(key, "refers to a file that does not exist: " + file.get());
@@ -105,7 +145,7 @@ public record MailSettings(
     }
 
     private static URI server(String text) {
-        if (!SERVER.matcher(text).matches())
+        if (!SERVER_FORMAT.matcher(text).matches())
             throw new InvalidValueException("must be a URL such as smtp://mail.lab.example:587", text);
         URI given = URI.create(text);
         if (given.getPort() > 65535) throw new InvalidValueException("must have a port number of at most 65535", text);

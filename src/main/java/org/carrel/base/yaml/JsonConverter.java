@@ -70,7 +70,7 @@ public final class JsonConverter {
         String value = text.value();
         if (text.quoted()) return JSON.textNode(value);
         if (text.isNull()) return JSON.nullNode();
-        if (value.matches("true|True|TRUE|false|False|FALSE")) return JSON.booleanNode(Boolean.parseBoolean(value));
+        if (ValueParsers.asBoolean(value).isPresent()) return JSON.booleanNode(Boolean.parseBoolean(value));
         if (value.matches("0o?[0-7]{1,18}")) return JSON.numberNode(Long.parseLong(value.replace("o", ""), 8));
         if (value.matches("[-+]?\\d{1,18}")) return JSON.numberNode(Long.parseLong(value));
         if (value.matches("[-+]?\\d{0,18}\\.\\d{1,18}")) return JSON.numberNode(new BigDecimal(value));

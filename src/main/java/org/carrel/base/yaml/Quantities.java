@@ -32,7 +32,7 @@ public final class Quantities {
     }
 
     /// Parses a size, or a percentage of `whole` from `1%` to `100%`.
-    static long bytesOf(String text, long whole) {
+    public static long bytesOf(String text, long whole) {
         Matcher matcher = PERCENT.matcher(text.strip());
         if (!matcher.matches()) return bytes(text);
         BigDecimal percent = new BigDecimal(matcher.group(1));
@@ -106,5 +106,12 @@ public final class Quantities {
         if (duration.compareTo(min) < 0 || duration.compareTo(max) > 0)
             throw new InvalidValueException("must be from " + format(min) + " to " + format(max) + alternative, text);
         return duration;
+    }
+
+    /// Checks the range of a size that was written as `text`.
+    public static long bounded(long bytes, long min, long max, String text) {
+        if (bytes < min) throw new InvalidValueException("must be at least " + format(min), text);
+        if (bytes > max) throw new InvalidValueException("must be at most " + format(max), text);
+        return bytes;
     }
 }

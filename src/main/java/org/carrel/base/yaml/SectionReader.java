@@ -3,7 +3,6 @@ package org.carrel.base.yaml;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,6 +20,7 @@ import org.carrel.base.yaml.SettingsTree.Text;
 public final class SectionReader {
     private static final int MAX_ITEMS = 1_000;
 
+    private final Setting<?> declared;
     private final Fields fields;
     private final String path;
     private final SettingsReport.Collector findings;
@@ -30,72 +30,81 @@ public final class SectionReader {
     /// separate readers, each would report the other's keys as unknown.
     private final Map<String, Optional<SectionReader>> subsections = new LinkedHashMap<>();
 
+    /// @param declared the declaration of the section; reading any other key is a bug
     /// @param path the dotted path of the section, or an empty string for the top level
-    public SectionReader(Fields fields, String path, SettingsReport.Collector findings) {
+    public SectionReader(Setting<?> declared, Fields fields, String path, SettingsReport.Collector findings) {
+        this.declared = declared;
         this.fields = fields;
         this.path = path;
         this.findings = findings;
     }
 
     /// Returns the position of the setting's value, or of the section if the setting is absent.
-    SourcePosition position(String key) {
-        return fields.get(key).map(SettingsTree::where).orElse(fields.where());
+    SourcePosition position(Setting<?> key) {
+        return fields.get(key.key()).map(SettingsTree::where).orElse(fields.where());
     }
 
-    public boolean has(String key) {
-        return fields.values().containsKey(key);
+    public boolean has(Setting<?> key) {
+        return fields.values().containsKey(key.key());
     }
 
     /// Returns whether the setting is present but empty, such as a list whose last item was removed.
-    public boolean isPresentButEmpty(String key) {
-        return fields.get(key)
+    public boolean isPresentButEmpty(Setting<?> key) {
+        return fields.get(key.key())
                 .filter(tree -> tree instanceof Items items && items.items().isEmpty()
                         || tree instanceof Fields inner && inner.values().isEmpty()
                         || tree instanceof Text text && text.isNull())
                 .isPresent();
     }
 
-    public String nameOf(String key) {
-        return path.isEmpty() ? key : path + "." + key;
+    public String nameOf(Setting<?> key) {
+        return path.isEmpty() ? key.key() : path + "." + key;
     }
 
     /// Reports an error about a setting. The key is marked as known, so that it is not also reported as unknown.
-    public void error(String key, String message) {
-        known.add(key);
+    public void error(Setting<?> key, String message) {
+        known.add(key.key());
         findings.error(position(key), nameOf(key) + " " + message);
     }
 
     /// Reports the error for each of the keys that is present.
-    public void forbid(List<String> keys, String message) {
-        for (String key : keys) if (has(key)) error(key, message);
+    public void forbid(List<? extends Setting<?>> keys, String message) {
+        for (Setting<?> key : keys) if (has(key)) error(key, message);
     }
 
-    public void warning(String key, String message) {
+    public void warning(Setting<?> key, String message) {
         findings.warning(position(key), nameOf(key) + " " + message);
     }
 
-    /// Parses a setting. If `parser` throws an `IllegalArgumentException`, its message is reported to the user.
-    public <T> Optional<T> value(String key, Function<String, T> parser) {
-        return text(key).flatMap(text -> parse(key, text.where(), text.value(), parser));
+    /// Reads a setting, and returns its default if the setting is absent or invalid.
+    public <T> T get(Setting<T> key) {
+        return find(key).orElse(key.defaultValue());
     }
 
-    public Optional<String> string(String key) {
-        return value(key, Function.identity());
+    /// Reads a setting, and returns empty if the setting is absent or invalid.
+    public <T> Optional<T> find(Setting<T> key) {
+        return key.type().read(this, key);
+    }
+
+    /// Reads a value whose parser depends on other settings. If `parser` throws an `IllegalArgumentException`, its
+    /// message is reported to the user.
+    public <T> Optional<T> value(Setting<?> key, Function<String, T> parser) {
+        return text(key).flatMap(text -> parse(key, text.where(), text.value(), parser));
     }
 
     /// Reads the path of a file or directory that Carrel reads, and records the path for backups.
     /// @param base the directory against which a relative path is resolved
-    public Optional<Path> file(String key, Path base) {
+    public Optional<Path> file(Setting<?> key, Path base) {
         return value(key, text -> fileAt(key, base, text));
     }
 
-    public Path file(String key, Path base, Path defaultValue) {
+    public Path file(Setting<?> key, Path base, Path defaultValue) {
         return file(key, base).orElseGet(() -> fileAt(key, base, defaultValue.toString()));
     }
 
     /// Resolves a path and records it for backups. Use this method for settings that need more parsing than `file`
     /// does.
-    public Path fileAt(String key, Path base, String text) {
+    public Path fileAt(Setting<?> key, Path base, String text) {
         findings.addFileKey(nameOf(key));
         Path file = absolute(base, text);
         findings.addFile(file);
@@ -104,7 +113,7 @@ public final class SectionReader {
 
     /// Reads a path without recording it for backups. Use this method for a socket, or for files that backups
     /// collect in another way.
-    public Optional<Path> location(String key, Path base) {
+    public Optional<Path> location(Setting<?> key, Path base) {
         return value(key, text -> absolute(base, text));
     }
 
@@ -117,65 +126,9 @@ public final class SectionReader {
         }
     }
 
-    public boolean flag(String key) {
-        return flag(key, false);
-    }
-
-    public boolean flag(String key, boolean defaultValue) {
-        return value(key, word -> switch (word) {
-                    case "true" -> true;
-                    case "false" -> false;
-                    default -> throw new InvalidValueException("must be `true` or `false`", word);
-                })
-                .orElse(defaultValue);
-    }
-
-    public int number(String key, int min, int max, int defaultValue) {
-        return value(key, word -> {
-                    if (!word.matches("\\d{1,9}") || Integer.parseInt(word) < min || Integer.parseInt(word) > max)
-                        throw new InvalidValueException("must be a whole number from " + min + " to " + max, word);
-                    return Integer.parseInt(word);
-                })
-                .orElse(defaultValue);
-    }
-
-    public Duration duration(String key, Duration min, Duration max, Duration defaultValue) {
-        return value(key, word -> Quantities.durationBetween(word, min, max, ""))
-                .orElse(defaultValue);
-    }
-
-    /// Reads a duration, and returns empty for the value `never`.
-    public Optional<Duration> durationOrNever(String key, Optional<Duration> defaultValue) {
-        return value(key, SectionReader::positiveOrNever).orElse(defaultValue);
-    }
-
-    private static Optional<Duration> positiveOrNever(String word) {
-        if (word.equals("never")) return Optional.empty();
-        Duration duration = Quantities.duration(word);
-        if (duration.isZero()) throw new InvalidValueException("must be a duration greater than 0, or `never`", word);
-        return Optional.of(duration);
-    }
-
-    public long bytes(String key, long min, long max, long defaultValue) {
-        return value(key, word -> bounded(Quantities.bytes(word), min, max, word))
-                .orElse(defaultValue);
-    }
-
-    /// Reads a size, or a percentage of `whole`.
-    public long bytesOf(String key, long whole, long min, long defaultValue) {
-        return value(key, word -> bounded(Quantities.bytesOf(word, whole), min, Long.MAX_VALUE, word))
-                .orElse(defaultValue);
-    }
-
-    private static long bounded(long bytes, long min, long max, String word) {
-        if (bytes < min) throw new InvalidValueException("must be at least " + Quantities.format(min), word);
-        if (bytes > max) throw new InvalidValueException("must be at most " + Quantities.format(max), word);
-        return bytes;
-    }
-
     /// Reads a list. A single value in the file is a list with one item. A value from an environment variable or a
     /// flag is split at commas.
-    public <T> Optional<List<T>> list(String key, Function<String, T> parser) {
+    public <T> Optional<List<T>> list(Setting<?> key, Function<String, T> parser) {
         return tree(key).map(tree -> switch (tree) {
             case Text nothing when nothing.isNull() -> List.<T>of();
             case Text text
@@ -195,27 +148,23 @@ public final class SectionReader {
         });
     }
 
-    /// Reads a command's arguments, which must be written as a list.
-    public List<String> arguments(String key) {
-        if (!(tree(key).orElse(null) instanceof Text text))
-            return list(key, Function.identity()).orElse(List.of());
+    Optional<List<String>> arguments(Setting<?> key) {
+        if (!(tree(key).orElse(null) instanceof Text text)) return list(key, Function.identity());
         String arguments = String.join(", ", text.value().strip().split("\\s+"));
         error(key, "must be a list such as [" + arguments + "], because the command is not run by a shell");
-        return List.of();
+        return Optional.empty();
     }
 
-    /// Reads a section that maps arbitrary names to strings.
-    public Map<String, String> stringMap(String key) {
-        Map<String, String> texts = new LinkedHashMap<>();
-        section(key).ifPresent(inner -> {
-            for (String name : inner.fields.values().keySet())
-                inner.string(name).ifPresent(value -> texts.put(name, value));
+    <T> Optional<Map<String, T>> map(Setting<?> key, ValueType<T> type) {
+        return section(key).map(inner -> {
+            Map<String, T> values = new LinkedHashMap<>();
+            for (String name : inner.keys())
+                type.read(inner, key.entry(name)).ifPresent(value -> values.put(name, value));
+            return values;
         });
-        return texts;
     }
 
-    /// Reads a section with arbitrary content as JSON. Unquoted booleans, numbers and nulls keep their YAML types.
-    public Optional<ObjectNode> json(String key) {
+    Optional<ObjectNode> json(Setting<?> key) {
         try {
             return section(key).map(inner -> JsonConverter.convert(inner.fields));
         } catch (IllegalArgumentException tooLarge) {
@@ -224,21 +173,23 @@ public final class SectionReader {
         }
     }
 
-    public boolean isSection(String key) {
-        return fields.get(key).filter(Fields.class::isInstance).isPresent();
+    public boolean isSection(Setting<?> key) {
+        return fields.get(key.key()).filter(Fields.class::isInstance).isPresent();
     }
 
     /// Returns a reader for a subsection, or empty if the key is absent. A value that is not a section is reported
     /// and treated as absent.
-    public Optional<SectionReader> section(String key) {
-        return subsections.computeIfAbsent(key, this::openSection);
+    public Optional<SectionReader> section(Setting<?> key) {
+        return subsections.computeIfAbsent(key.key(), _ -> openSection(key));
     }
 
-    private Optional<SectionReader> openSection(String key) {
+    private Optional<SectionReader> openSection(Setting<?> key) {
         return tree(key).flatMap(tree -> {
-            if (tree instanceof Fields inner) return Optional.of(new SectionReader(inner, nameOf(key), findings));
+            if (tree instanceof Fields inner)
+                return Optional.of(new SectionReader(declarationOf(key), inner, nameOf(key), findings));
             if (tree instanceof Text text && text.isNull())
-                return Optional.of(new SectionReader(Fields.empty(text.where()), nameOf(key), findings));
+                return Optional.of(
+                        new SectionReader(declarationOf(key), Fields.empty(text.where()), nameOf(key), findings));
             error(key, "must be a section, not " + tree.describe());
             return Optional.empty();
         });
@@ -246,8 +197,19 @@ public final class SectionReader {
 
     /// Returns a reader for a subsection. An absent subsection is treated as empty, so that all its settings have
     /// their defaults.
-    public SectionReader sectionOrEmpty(String key) {
-        return section(key).orElseGet(() -> new SectionReader(Fields.empty(fields.where()), nameOf(key), findings));
+    public SectionReader sectionOrEmpty(Setting<?> key) {
+        return section(key)
+                .orElseGet(() ->
+                        new SectionReader(declarationOf(key), Fields.empty(fields.where()), nameOf(key), findings));
+    }
+
+    public List<Setting<?>> declaredKeys() {
+        return declared.children();
+    }
+
+    /// Returns the names of the entries in a section of another feature, which the program need not include.
+    public Set<String> namesIn(String section) {
+        return fields.section(section).values().keySet();
     }
 
     public Set<String> keys() {
@@ -270,12 +232,17 @@ public final class SectionReader {
         }
     }
 
-    private Optional<SettingsTree> tree(String key) {
-        known.add(key);
-        return fields.get(key);
+    private Setting<?> declarationOf(Setting<?> key) {
+        return declared.child(key.key())
+                .orElseThrow(() -> new IllegalStateException("the setting is not declared: " + nameOf(key)));
     }
 
-    private Optional<Text> text(String key) {
+    private Optional<SettingsTree> tree(Setting<?> key) {
+        known.add(declarationOf(key).key());
+        return fields.get(key.key());
+    }
+
+    private Optional<Text> text(Setting<?> key) {
         Optional<SettingsTree> tree = tree(key);
         if (tree.isEmpty()) return Optional.empty();
         if (tree.get() instanceof Text text && !text.isNull()) return Optional.of(text);
@@ -284,7 +251,7 @@ public final class SectionReader {
         return Optional.empty();
     }
 
-    private <T> List<T> items(String key, Items items, Function<String, T> parser) {
+    private <T> List<T> items(Setting<?> key, Items items, Function<String, T> parser) {
         List<T> parsed = new ArrayList<>();
         if (items.items().size() > MAX_ITEMS) {
             error(key, "can have at most " + MAX_ITEMS + " items");
@@ -298,7 +265,7 @@ public final class SectionReader {
         return parsed;
     }
 
-    private <T> Optional<T> parse(String key, SourcePosition position, String value, Function<String, T> parser) {
+    private <T> Optional<T> parse(Setting<?> key, SourcePosition position, String value, Function<String, T> parser) {
         try {
             return Optional.of(parser.apply(value));
         } catch (IllegalArgumentException wrong) {

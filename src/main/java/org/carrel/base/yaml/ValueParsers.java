@@ -1,6 +1,7 @@
 package org.carrel.base.yaml;
 
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Parsers that several settings share. Each throws an [InvalidValueException] for a value that it does not accept.
@@ -21,6 +22,15 @@ public final class ValueParsers {
         return text -> {
             if (names.contains(text)) return text;
             throw new InvalidValueException("must be one of " + String.join(", ", names), text, names);
+        };
+    }
+
+    /// Parses a boolean in any spelling of YAML 1.2, section 10.3.2. Returns empty for other text.
+    public static Optional<Boolean> asBoolean(String text) {
+        return switch (text) {
+            case "true", "True", "TRUE" -> Optional.of(true);
+            case "false", "False", "FALSE" -> Optional.of(false);
+            default -> Optional.empty();
         };
     }
 }

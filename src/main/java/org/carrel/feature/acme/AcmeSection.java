@@ -1,5 +1,13 @@
 package org.carrel.feature.acme;
 
+import static org.carrel.base.yaml.ValueType.arguments;
+import static org.carrel.base.yaml.ValueType.duration;
+import static org.carrel.base.yaml.ValueType.flag;
+import static org.carrel.base.yaml.ValueType.oneOf;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+import static org.carrel.base.yaml.ValueType.text;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -13,8 +21,9 @@ import java.util.stream.Stream;
 import org.carrel.base.file.CaFile;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.ValueParsers;
+import org.carrel.base.yaml.Setting;
 import org.carrel.cluster.trust.Role;
+import org.carrel.config.CoreKeys;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsCheck;
 import org.carrel.config.SettingsSection;
@@ -31,33 +40,52 @@ final class AcmeSection extends SettingsSection<Optional<AcmeSettings>> {
     /// The limit of Let's Encrypt for one certificate.
     private static final int MAX_NAMES = 100;
 
+    private static final Setting<Void> ACME =
+            Setting.of("acme", section()).help("Automatic certificates from an ACME authority.");
+    private static final Setting<Boolean> ACCEPT_TERMS = ACME.declare("accept-terms", flag())
+            .byDefault(false)
+            .describeDefault("required")
+            .help("Must be `true`, which accepts the authority's terms of service.");
+    private static final Setting<URI> DIRECTORY = ACME.declare("directory", parsedBy(AcmeSection::directory))
+            .byDefault(LETS_ENCRYPT)
+            .describeDefault("Let's Encrypt")
+            .help("The HTTPS URL of the authority's ACME directory.");
+    private static final Setting<String> EMAIL = ACME.declare("email", parsedBy(AcmeSection::email))
+            .help("The contact address for a new account. A change does not update an existing account.");
+    private static final Setting<String> CA_FILE = ACME.declare("ca-file", text())
+            .describeDefault("the machine's authorities")
+            .help("A PEM file with the CA certificates to trust for connections to the authority.");
+    private static final Setting<String> CHALLENGE = ACME.declare("challenge", oneOf(List.of("http", "dns")))
+            .byDefault("http")
+            .help("How the names in `hosts` are validated: `http` (HTTP-01) or `dns` (DNS-01).");
+    private static final Setting<List<String>> DNS_HOOK = ACME.declare("dns-hook", arguments())
+            .help("The absolute path of the hook and its first arguments, as a list.");
+    private static final Setting<Duration> DNS_WAIT = ACME.declare("dns-wait", duration(Duration.ZERO, MAX_DNS_WAIT))
+            .byDefault(DEFAULT_DNS_WAIT)
+            .help("How long to wait for new DNS records to reach all name servers, from {range}.");
+    private static final Setting<String> KEY_ID =
+            ACME.declare("key-id", parsedBy(AcmeSection::keyId)).help("The key ID for external account binding.");
+    private static final Setting<String> HMAC_KEY_FILE = ACME.declare("hmac-key-file", text())
+            .help("The file that contains the Base64 HMAC key for external account binding.");
+
     AcmeSection() {
-        super(
-                "tls.acme.accept-terms",
-                "tls.acme.email",
-                "tls.acme.directory",
-                "tls.acme.ca-file",
-                "tls.acme.dns-hook",
-                "tls.acme.dns-wait",
-                "tls.acme.challenge",
-                "tls.acme.key-id",
-                "tls.acme.hmac-key-file");
+        super(CoreKeys.TLS.withOnly(ACME));
     }
 
     @Override
     protected Optional<AcmeSettings> read(SectionReader top, Path base, Settings core) {
-        SectionReader tls = top.sectionOrEmpty("tls");
-        return tls.section("acme").map(acme -> {
+        SectionReader tls = top.sectionOrEmpty(CoreKeys.TLS);
+        return tls.section(ACME).map(acme -> {
             AcmeSettings settings = new AcmeSettings(
                     names(core.http()),
-                    acme.value("directory", AcmeSection::directory).orElse(LETS_ENCRYPT),
-                    acme.value("email", AcmeSection::email),
-                    acme.file("ca-file", base),
+                    acme.get(DIRECTORY),
+                    acme.find(EMAIL),
+                    acme.file(CA_FILE, base),
                     dns(acme),
                     externalAccount(acme, base));
-            if (!acme.flag("accept-terms"))
+            if (!acme.get(ACCEPT_TERMS))
                 tls.error(
-                        "acme",
+                        ACME,
                         "requires `accept-terms: true`, which accepts the terms of service of "
                                 + (settings.directory().equals(LETS_ENCRYPT)
                                         ? "Let's Encrypt (https://letsencrypt.org/repository/)"
@@ -83,37 +111,36 @@ final class AcmeSection extends SettingsSection<Optional<AcmeSettings>> {
     private static void checkNames(SectionReader tls, AcmeSettings settings) {
         List<String> names = settings.names();
         if (names.stream().allMatch(name -> name.startsWith("*.")))
-            tls.error("acme", "requires the portal's DNS name in `hosts`, such as r.lab.example");
-        if (names.size() > MAX_NAMES) tls.error("acme", "supports at most " + MAX_NAMES + " names; shorten `hosts`");
+            tls.error(ACME, "requires the portal's DNS name in `hosts`, such as r.lab.example");
+        if (names.size() > MAX_NAMES) tls.error(ACME, "supports at most " + MAX_NAMES + " names; shorten `hosts`");
         // An authority may have validated the domains of an external account in advance.
         if (settings.dns().isEmpty()
                 && settings.externalAccount().isEmpty()
                 && names.stream().anyMatch(settings::usesDnsFor))
             tls.error(
-                    "acme",
+                    ACME,
                     "requires `dns-hook`, because the wildcard " + names.getLast()
                             + " can be validated only through DNS. Add the hook, or remove `sessions.domain`");
     }
 
     private static Optional<AcmeSettings.Dns> dns(SectionReader acme) {
-        List<String> hook = acme.arguments("dns-hook");
-        Duration delay = acme.duration("dns-wait", Duration.ZERO, MAX_DNS_WAIT, DEFAULT_DNS_WAIT);
-        boolean isForAllNames = acme.value("challenge", ValueParsers.oneOf(List.of("http", "dns")))
-                .equals(Optional.of("dns"));
+        List<String> hook = acme.get(DNS_HOOK);
+        Duration delay = acme.get(DNS_WAIT);
+        boolean isForAllNames = acme.get(CHALLENGE).equals("dns");
         if (hook.isEmpty()) {
-            if (isForAllNames) acme.error("challenge", "requires `dns-hook` if it is `dns`");
+            if (isForAllNames) acme.error(CHALLENGE, "requires `dns-hook` if it is `dns`");
             return Optional.empty();
         }
         if (!hook.getFirst().matches("/\\P{Cntrl}+"))
-            acme.error("dns-hook", "must start with the absolute path of a program");
+            acme.error(DNS_HOOK, "must start with the absolute path of a program");
         return Optional.of(new AcmeSettings.Dns(hook, delay, isForAllNames));
     }
 
     private static Optional<AcmeSettings.ExternalAccount> externalAccount(SectionReader acme, Path base) {
-        Optional<String> id = acme.value("key-id", AcmeSection::keyId);
-        Optional<Path> key = acme.file("hmac-key-file", base);
-        if (id.isPresent() && !acme.has("hmac-key-file")) acme.error("key-id", "requires `hmac-key-file`");
-        if (key.isPresent() && !acme.has("key-id")) acme.error("hmac-key-file", "requires `key-id`");
+        Optional<String> id = acme.find(KEY_ID);
+        Optional<Path> key = acme.file(HMAC_KEY_FILE, base);
+        if (id.isPresent() && !acme.has(HMAC_KEY_FILE)) acme.error(KEY_ID, "requires `hmac-key-file`");
+        if (key.isPresent() && !acme.has(KEY_ID)) acme.error(HMAC_KEY_FILE, "requires `key-id`");
         return id.flatMap(it -> key.map(file -> new AcmeSettings.ExternalAccount(it, file)));
     }
 

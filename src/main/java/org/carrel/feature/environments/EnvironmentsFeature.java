@@ -1,23 +1,27 @@
 package org.carrel.feature.environments;
 
+import static org.carrel.base.yaml.ValueType.listOf;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.RightsByName;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.config.AppReader;
-import org.carrel.config.SettingScope;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.api.PackageBuilder;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
@@ -26,29 +30,29 @@ import org.carrel.server.WebServices;
 
 /// Lets administrators and trusted managers give an app R and Python packages. Publishing builds and distributes them.
 public final class EnvironmentsFeature implements Feature {
+
+    private static final Setting<Void> ENVIRONMENTS = Setting.of("environments", section())
+            .scope(SettingScope.SHARED)
+            .live()
+            .help("The users who may choose an app's packages.");
+    private static final Setting<List<UserId>> USERS = ENVIRONMENTS
+            .declare("users", listOf(parsedBy(AppReader::user)))
+            .help("The users who may change the environments of the apps that they manage.");
+    private static final Setting<List<String>> GROUPS = ENVIRONMENTS
+            .declare("groups", listOf(parsedBy(AppReader::group)))
+            .help("The groups whose members may change the environments of the apps that they manage.");
+
     /// The users and groups who may change the environments of the apps that they manage.
-    public static final SettingsSection<Audience> TRUSTED =
-            new SettingsSection<>("environments.users", "environments.groups") {
-                @Override
-                protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-                    return Map.of("environments", SettingScope.SHARED);
-                }
+    public static final SettingsSection<Audience> TRUSTED = new SettingsSection<>(ENVIRONMENTS) {
 
-                @Override
-                protected Audience read(SectionReader top, Path base, Settings core) {
-                    SectionReader section = top.sectionOrEmpty("environments");
-                    Audience trusted = Audience.only(
-                            Set.copyOf(section.list("users", AppReader::user).orElse(List.of())),
-                            Set.copyOf(section.list("groups", AppReader::group).orElse(List.of())));
-                    section.rejectUnknownKeys();
-                    return trusted;
-                }
-
-                @Override
-                protected boolean isReloadable() {
-                    return true;
-                }
-            };
+        @Override
+        protected Audience read(SectionReader top, Path base, Settings core) {
+            SectionReader section = top.sectionOrEmpty(ENVIRONMENTS);
+            Audience trusted = Audience.only(Set.copyOf(section.get(USERS)), Set.copyOf(section.get(GROUPS)));
+            section.rejectUnknownKeys();
+            return trusted;
+        }
+    };
 
     @Override
     public List<SettingsSection<?>> settings() {

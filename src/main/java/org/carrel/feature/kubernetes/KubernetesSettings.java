@@ -1,16 +1,23 @@
 package org.carrel.feature.kubernetes;
 
+import static org.carrel.base.yaml.ValueType.duration;
+import static org.carrel.base.yaml.ValueType.json;
+import static org.carrel.base.yaml.ValueType.number;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+import static org.carrel.base.yaml.ValueType.text;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.config.ContainerReader;
-import org.carrel.config.SettingScope;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.app.Container;
@@ -34,33 +41,64 @@ record KubernetesSettings(
     private static final int MAX_INSTALLATION_LENGTH = 53;
     private static final int MAX_NAME_LENGTH = 253;
 
-    static final SettingsSection<KubernetesSettings> SECTION =
-            new SettingsSection<>(
-                    "kubernetes.namespace",
-                    "kubernetes.kubeconfig",
-                    "kubernetes.context",
-                    "kubernetes.inside-image",
-                    "kubernetes.installation",
-                    "kubernetes.uid",
-                    "kubernetes.queue-timeout",
-                    "kubernetes.homes.storage-class",
-                    "kubernetes.homes.size",
-                    "kubernetes.homes.shared-claim",
-                    "kubernetes.pod") {
-                @Override
-                protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-                    return Map.of("kubernetes", SettingScope.LOCAL);
-                }
+    private static final Setting<Void> KUBERNETES =
+            Setting.of(ENGINE, section()).scope(SettingScope.LOCAL).help("How this node runs sessions on Kubernetes.");
+    private static final Setting<String> NAMESPACE = KUBERNETES
+            .declare("namespace", parsedBy(name(MAX_NAMESPACE_LENGTH)))
+            .describeDefault("required")
+            .help("The namespace of sessions and homes. Keep Carrel's own pods and cluster key in another"
+                    + " namespace.");
+    private static final Setting<String> INSIDE_IMAGE = KUBERNETES
+            .declare("inside-image", parsedBy(KubernetesSettings::image))
+            .describeDefault("required")
+            .help("Carrel's image, in the version that the node runs.");
+    private static final Setting<String> KUBECONFIG = KUBERNETES
+            .declare("kubeconfig", text())
+            .describeDefault("the pod's service account")
+            .help("The kubeconfig file of a node [outside the"
+                    + " cluster](kubernetes.md#carrel-outside-the-cluster).");
+    private static final Setting<String> CONTEXT = KUBERNETES
+            .declare("context", text())
+            .describeDefault("the current context")
+            .help("The context in that file.");
+    private static final Setting<String> INSTALLATION = KUBERNETES
+            .declare("installation", parsedBy(name(MAX_INSTALLATION_LENGTH)))
+            .byDefault("carrel")
+            .help("The value of the label `app.kubernetes.io/instance`. Use the same value on all nodes. **If"
+                    + " you change it, all users get new, empty homes.**");
+    private static final Setting<Integer> UID = KUBERNETES
+            .declare("uid", number(1, 999_999_999))
+            .byDefault(1000)
+            .help("The user ID and group ID of all sessions.");
+    private static final Setting<Duration> QUEUE_TIMEOUT = KUBERNETES
+            .declare("queue-timeout", duration(Duration.ofSeconds(1), Duration.ofDays(7)))
+            .byDefault(Duration.ofMinutes(30))
+            .help("How long a pod may wait before Carrel gives up, at most 7 days.");
+    private static final Setting<ObjectNode> POD = KUBERNETES
+            .declare("pod", json())
+            .help("A [fragment](kubernetes.md#changing-the-pod) that is merged into every pod.");
+    private static final Setting<Void> HOMES =
+            KUBERNETES.declare("homes", section()).help("The volumes for home directories.");
+    private static final Setting<String> STORAGE_CLASS = HOMES.declare("storage-class", parsedBy(name(MAX_NAME_LENGTH)))
+            .describeDefault("the cluster's default")
+            .help("The storage class of new homes.");
+    private static final Setting<String> SIZE = HOMES.declare("size", parsedBy(KubernetesSettings::size))
+            .byDefault("10Gi")
+            .help("The size of new homes, as a Kubernetes quantity.");
+    private static final Setting<String> SHARED_CLAIM = HOMES.declare("shared-claim", parsedBy(name(MAX_NAME_LENGTH)))
+            .help("An existing ReadWriteMany claim that contains all homes.");
 
-                @Override
-                protected KubernetesSettings read(SectionReader top, Path base, Settings core) {
-                    SectionReader section = top.sectionOrEmpty(ENGINE);
-                    for (String key : List.of("namespace", "inside-image"))
-                        if (isSelected(core) && !section.has(key))
-                            section.error(key, "is required because `node.engine` is `kubernetes`");
-                    return parse(section, base);
-                }
-            };
+    static final SettingsSection<KubernetesSettings> SECTION = new SettingsSection<>(KUBERNETES) {
+
+        @Override
+        protected KubernetesSettings read(SectionReader top, Path base, Settings core) {
+            SectionReader section = top.sectionOrEmpty(KUBERNETES);
+            for (Setting<?> key : List.of(NAMESPACE, INSIDE_IMAGE))
+                if (isSelected(core) && !section.has(key))
+                    section.error(key, "is required because `node.engine` is `kubernetes`");
+            return parse(section, base);
+        }
+    };
 
     /// Where homes are stored.
     /// @param size a Kubernetes quantity
@@ -72,43 +110,40 @@ record KubernetesSettings(
     }
 
     static KubernetesSettings parse(SectionReader section, Path base) {
-        if (!section.has("kubeconfig")) section.forbid(List.of("context"), "requires `kubernetes.kubeconfig`");
+        if (!section.has(KUBECONFIG)) section.forbid(List.of(CONTEXT), "requires `kubernetes.kubeconfig`");
         var settings = new KubernetesSettings(
-                name(section, "namespace", MAX_NAMESPACE_LENGTH).orElse(""),
-                section.file("kubeconfig", base),
-                section.string("context"),
-                section.value("inside-image", KubernetesSettings::image).orElse(""),
-                name(section, "installation", MAX_INSTALLATION_LENGTH).orElse("carrel"),
-                section.number("uid", 1, 999_999_999, 1000),
-                section.duration("queue-timeout", Duration.ofSeconds(1), Duration.ofDays(7), Duration.ofMinutes(30)),
-                parseHomes(section.sectionOrEmpty("homes")),
-                PodFragments.read(section));
+                section.find(NAMESPACE).orElse(""),
+                section.file(KUBECONFIG, base),
+                section.find(CONTEXT),
+                section.find(INSIDE_IMAGE).orElse(""),
+                section.get(INSTALLATION),
+                section.get(UID),
+                section.get(QUEUE_TIMEOUT),
+                parseHomes(section.sectionOrEmpty(HOMES)),
+                PodFragments.read(section, POD));
         if (settings.insideImage().startsWith(ContainerReader.PLACEHOLDER_PREFIX))
             section.warning(
-                    "inside-image",
+                    INSIDE_IMAGE,
                     "is a placeholder left by `carrel import`; replace it with the name of Carrel's image");
         section.rejectUnknownKeys();
         return settings;
     }
 
     private static HomeStorage parseHomes(SectionReader section) {
-        if (section.has("shared-claim"))
-            section.forbid(List.of("storage-class", "size"), "cannot be combined with `shared-claim`");
-        var homes = new HomeStorage(
-                name(section, "storage-class", MAX_NAME_LENGTH),
-                section.value("size", KubernetesSettings::size).orElse("10Gi"),
-                name(section, "shared-claim", MAX_NAME_LENGTH));
+        if (section.has(SHARED_CLAIM))
+            section.forbid(List.of(STORAGE_CLASS, SIZE), "cannot be combined with `shared-claim`");
+        var homes = new HomeStorage(section.find(STORAGE_CLASS), section.get(SIZE), section.find(SHARED_CLAIM));
         section.rejectUnknownKeys();
         return homes;
     }
 
-    private static Optional<String> name(SectionReader section, String key, int maxLength) {
-        return section.value(key, text -> {
+    private static Function<String, String> name(int maxLength) {
+        return text -> {
             if (text.length() <= maxLength && text.matches("[a-z0-9]([a-z0-9.-]*[a-z0-9])?")) return text;
             throw new InvalidValueException(
                     "must be a Kubernetes name of at most " + maxLength + " lowercase letters, digits and hyphens",
                     text);
-        });
+        };
     }
 
     private static String image(String text) {

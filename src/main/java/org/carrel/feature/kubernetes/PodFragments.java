@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingsTree;
 
 /// Reads the parts of a pod that administrators write, and merges them into Carrel's pod.
@@ -21,9 +22,9 @@ final class PodFragments {
 
     private PodFragments() {}
 
-    static Optional<ObjectNode> read(SectionReader section) {
-        Optional<ObjectNode> pod = section.json("pod");
-        pod.ifPresent(it -> problems(it).forEach(problem -> section.error("pod", problem)));
+    static Optional<ObjectNode> read(SectionReader section, Setting<ObjectNode> key) {
+        Optional<ObjectNode> pod = section.find(key);
+        pod.ifPresent(it -> problems(it).forEach(problem -> section.error(key, problem)));
         return pod;
     }
 

@@ -1,12 +1,20 @@
 package org.carrel.feature.slurm;
 
+import static org.carrel.base.yaml.ValueType.listOf;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
+import org.carrel.config.AppKeys;
+import org.carrel.config.ContainerReader;
 import org.carrel.config.EngineSchema;
+import org.carrel.config.LaunchingReader;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.EngineOptions;
 import org.carrel.domain.machine.ResourceLimits;
@@ -22,9 +30,33 @@ final class SlurmOptions implements EngineSchema {
     private static final int INSIDE_MEMORY_MIB = 100;
     private static final Pattern MODULE = Pattern.compile("\\w[\\w./@+-]{0,127}");
 
+    private static final Setting<Void> SLURM =
+            Setting.of(ENGINE, section()).help("The settings of the app's Slurm jobs.");
+    private static final Setting<String> PARTITION = SLURM.declare(
+                    "partition", parsedBy(text -> matching(SlurmCommand.NAME, text)))
+            .describeDefault("Slurm's default")
+            .help("The job's partition.");
+    private static final Setting<String> ACCOUNT = SLURM.declare(
+                    "account", parsedBy(text -> matching(SlurmCommand.NAME, text)))
+            .describeDefault("Slurm's default")
+            .help("The job's account.");
+    private static final Setting<String> QOS = SLURM.declare("qos", parsedBy(text -> matching(SlurmCommand.NAME, text)))
+            .describeDefault("Slurm's default")
+            .help("The job's quality of service.");
+    private static final Setting<String> HOURS = SLURM.declare("hours", parsedBy(SlurmOptions::hours))
+            .byDefault("1")
+            .help("The job's time limit, from 0.1 to 8760.");
+    private static final Setting<String> GPU_TYPE = SLURM.declare(
+                    "gpu-type", parsedBy(text -> matching(SlurmCommand.NAME, text)))
+            .describeDefault("any")
+            .help("The type of the app's `gpus`, such as `a100`.");
+    private static final Setting<List<String>> MODULES = SLURM.declare(
+                    "modules", listOf(parsedBy(text -> matching(MODULE, text))))
+            .help("Up to 50 environment modules. An option's list replaces the app's list.");
+
     @Override
-    public String name() {
-        return ENGINE;
+    public Setting<Void> keys() {
+        return SLURM;
     }
 
     @Override
@@ -36,12 +68,11 @@ final class SlurmOptions implements EngineSchema {
     @Override
     public Map<String, String> readOptions(SectionReader section, boolean isTrusted) {
         Map<String, String> values = new HashMap<>();
-        for (String key : List.of("partition", "account", "qos", "gpu-type"))
-            section.value(key, text -> matching(SlurmCommand.NAME, text)).ifPresent(name -> values.put(key, name));
-        section.value("hours", SlurmOptions::hours).ifPresent(hours -> values.put("hours", hours));
-        section.list("modules", text -> matching(MODULE, text)).ifPresent(modules -> {
-            if (modules.size() > MAX_MODULES) section.error("modules", "can have at most " + MAX_MODULES + " items");
-            else values.put("modules", String.join(" ", modules));
+        for (Setting<String> key : List.of(PARTITION, ACCOUNT, QOS, GPU_TYPE, HOURS))
+            section.find(key).ifPresent(value -> values.put(key.key(), value));
+        section.find(MODULES).ifPresent(modules -> {
+            if (modules.size() > MAX_MODULES) section.error(MODULES, "can have at most " + MAX_MODULES + " items");
+            else values.put(MODULES.key(), String.join(" ", modules));
         });
 
         return values;
@@ -50,30 +81,32 @@ final class SlurmOptions implements EngineSchema {
     @Override
     public void validate(App app, SectionReader section) {
         String needsUser = "cannot be used with Slurm, because each job belongs to one user's account";
-        if (app.launching().warm().isPresent()) section.error("warm", needsUser);
-        if (app.launching().seats() > 1) section.error("seats", needsUser);
-        if (app.audience().visitors().isPresent()) section.error("visitors", needsUser);
-        if (app.service().isPresent()) section.error("service", needsUser);
-        section.sectionOrEmpty("container")
-                .forbid(List.of("network", "pull"), "has no effect with Apptainer; remove the setting");
+        if (app.launching().warm().isPresent()) section.error(LaunchingReader.WARM, needsUser);
+        if (app.launching().seats() > 1) section.error(AppKeys.SEATS, needsUser);
+        if (app.audience().visitors().isPresent()) section.error(AppKeys.VISITORS, needsUser);
+        if (app.service().isPresent()) section.error(AppKeys.SERVICE, needsUser);
+        section.sectionOrEmpty(ContainerReader.CONTAINER)
+                .forbid(
+                        List.of(ContainerReader.NETWORK, ContainerReader.PULL),
+                        "has no effect with Apptainer; remove the setting");
     }
 
     static Allocation allocation(App app) {
         Map<String, String> values = values(app);
         ResourceLimits limits = app.limits();
         return new Allocation(
-                values.getOrDefault("partition", ""),
-                values.getOrDefault("account", ""),
-                values.getOrDefault("qos", ""),
-                minutes(values.getOrDefault("hours", "1")),
+                values.getOrDefault(PARTITION.key(), ""),
+                values.getOrDefault(ACCOUNT.key(), ""),
+                values.getOrDefault(QOS.key(), ""),
+                minutes(values.getOrDefault(HOURS.key(), HOURS.defaultValue())),
                 Math.max(1, Math.ceilDiv(Math.max(limits.cpuShare(), limits.cpuMillis()), 1000)),
                 Math.ceilDiv(Math.max(limits.memoryBytes(), app.demand().memoryBytes()), 1 << 20) + INSIDE_MEMORY_MIB,
-                values.getOrDefault("gpu-type", ""),
+                values.getOrDefault(GPU_TYPE.key(), ""),
                 app.demand().gpus());
     }
 
     static List<String> modules(App app) {
-        String modules = values(app).getOrDefault("modules", "");
+        String modules = values(app).getOrDefault(MODULES.key(), "");
         return modules.isEmpty() ? List.of() : List.of(modules.split(" "));
     }
 

@@ -1,12 +1,18 @@
 package org.carrel.feature.slurm;
 
+import static org.carrel.base.yaml.ValueType.duration;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Collections;
+import java.util.List;
 import org.carrel.base.yaml.InvalidValueException;
+import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.SettingsTree;
-import org.carrel.config.SettingScope;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 
@@ -17,38 +23,54 @@ import org.carrel.config.SettingsSection;
 /// @param minPollInterval the time between the first polls after a job was submitted, connected or disconnected
 record SlurmSettings(
         String carrel, String tempDirectory, Duration pollInterval, Duration minPollInterval, Duration queueTimeout) {
-    static final SettingsSection<SlurmSettings> SECTION =
-            new SettingsSection<>(
-                    "slurm.carrel",
-                    "slurm.temp-directory",
-                    "slurm.poll-interval",
-                    "slurm.min-poll-interval",
-                    "slurm.queue-timeout") {
-                @Override
-                protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-                    return Map.of("slurm", SettingScope.LOCAL);
-                }
-
-                @Override
-                protected SlurmSettings read(SectionReader top, Path base, Settings core) {
-                    return SlurmSettings.read(top.sectionOrEmpty("slurm"));
-                }
-            };
 
     /// The path of a Unix socket has at most 107 bytes, and apps create sockets below this directory.
     private static final int MAX_DIRECTORY_LENGTH = 26;
 
+    private static final Setting<Void> SLURM =
+            Setting.of("slurm", section()).scope(SettingScope.LOCAL).help("How this node runs sessions on Slurm.");
+    private static final Setting<String> CARREL = SLURM.declare("carrel", parsedBy(SlurmSettings::program))
+            .describeDefault("the path of this program")
+            .help("The path of the `carrel` program on the compute nodes.");
+    private static final Setting<String> TEMP_DIRECTORY = SLURM.declare(
+                    "temp-directory", parsedBy(SlurmSettings::directory))
+            .byDefault("/tmp")
+            .help("A local directory on the compute nodes, in which each job creates its private directory. The"
+                    + " path has at most 26 characters.");
+    private static final Setting<Duration> POLL_INTERVAL = SLURM.declare(
+                    "poll-interval", duration(Duration.ofSeconds(1), Duration.ofMinutes(10)))
+            .byDefault(Duration.ofSeconds(10))
+            .help("The time between `squeue` calls while a job is waiting or not connected, from {range}.");
+    private static final Setting<Duration> MIN_POLL_INTERVAL = SLURM.declare(
+                    "min-poll-interval", duration(Duration.ofSeconds(1), Duration.ofMinutes(10)))
+            .byDefault(Duration.ofSeconds(2))
+            .help("The time between the first calls after a job was submitted, connected or disconnected."
+                    + " Carrel never polls more often.");
+    private static final Setting<Duration> QUEUE_TIMEOUT = SLURM.declare(
+                    "queue-timeout", duration(Duration.ofSeconds(1), Duration.ofDays(30)))
+            .byDefault(Duration.ofDays(1))
+            .help("How long a job may wait before Carrel cancels it, at most 30 days.");
+
+    static final SettingsSection<SlurmSettings> SECTION = new SettingsSection<>(SLURM) {
+
+        @Override
+        protected SlurmSettings read(SectionReader top, Path base, Settings core) {
+            return SlurmSettings.read(top.sectionOrEmpty(SLURM));
+        }
+    };
+
     private static SlurmSettings read(SectionReader section) {
-        Duration second = Duration.ofSeconds(1);
-        Duration interval = section.duration("poll-interval", second, Duration.ofMinutes(10), Duration.ofSeconds(10));
+
+        Duration interval = section.get(POLL_INTERVAL);
         SlurmSettings settings = new SlurmSettings(
-                section.value("carrel", SlurmSettings::program)
-                        .orElse(System.getProperty("carrel.program", "/usr/bin/carrel")),
-                section.value("temp-directory", SlurmSettings::directory).orElse("/tmp"),
+                section.find(CARREL).orElse(System.getProperty("carrel.program", "/usr/bin/carrel")),
+                section.get(TEMP_DIRECTORY),
                 interval,
-                section.duration(
-                        "min-poll-interval", second, interval, Duration.ofSeconds(Math.min(2, interval.toSeconds()))),
-                section.duration("queue-timeout", second, Duration.ofDays(30), Duration.ofDays(1)));
+                section.value(
+                                MIN_POLL_INTERVAL,
+                                text -> Quantities.durationBetween(text, Duration.ofSeconds(1), interval, ""))
+                        .orElse(Collections.min(List.of(MIN_POLL_INTERVAL.defaultValue(), interval.withNanos(0)))),
+                section.get(QUEUE_TIMEOUT));
         section.rejectUnknownKeys();
         return settings;
     }

@@ -1,16 +1,20 @@
 package org.carrel.feature.usage;
 
+import static org.carrel.base.yaml.ValueType.duration;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+import static org.carrel.base.yaml.ValueType.text;
+
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.SettingsTree;
-import org.carrel.config.SettingScope;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.quota.Prices;
@@ -23,27 +27,40 @@ import org.carrel.domain.quota.Prices;
 public record LedgerSettings(Duration keep, Optional<Database> database, Prices prices) {
     public static final LedgerSettings DEFAULT =
             new LedgerSettings(Duration.ofDays(400), Optional.empty(), Prices.NONE);
-    public static final SettingsSection<LedgerSettings> SECTION =
-            new SettingsSection<>(
-                    "ledger.keep",
-                    "ledger.database",
-                    "ledger.user",
-                    "ledger.password-file",
-                    "ledger.prices.core-hour",
-                    "ledger.prices.gib-hour") {
-                @Override
-                protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-                    return Map.of("ledger", SettingScope.SHARED);
-                }
-
-                @Override
-                protected LedgerSettings read(SectionReader top, Path base, Settings core) {
-                    return LedgerSettings.read(top.sectionOrEmpty("ledger"), base);
-                }
-            };
 
     private static final Pattern URL = Pattern.compile("jdbc:postgresql://[^\\s]{1,500}");
     private static final Pattern PRICE = Pattern.compile("\\d{1,6}(\\.\\d{1,6})?");
+
+    private static final Setting<Void> LEDGER =
+            Setting.of("ledger", section()).scope(SettingScope.SHARED).help("Usage records.");
+    private static final Setting<Duration> KEEP = LEDGER.declare(
+                    "keep", duration(Duration.ofDays(32), Duration.ofDays(3660)))
+            .byDefault(DEFAULT.keep())
+            .help("How long Carrel keeps usage records, from {range}.");
+    private static final Setting<String> DATABASE = LEDGER.declare("database", parsedBy(LedgerSettings::url))
+            .help("The JDBC URL of a central PostgreSQL database for all nodes, such as"
+                    + " `jdbc:postgresql://HOST/DATABASE`.");
+    private static final Setting<String> USER = LEDGER.declare("user", text())
+            .describeDefault("the database's default")
+            .help("The user name for the PostgreSQL database.");
+    private static final Setting<String> PASSWORD_FILE = LEDGER.declare("password-file", text())
+            .help("A file that contains the password for the PostgreSQL database.");
+    private static final Setting<Void> PRICES =
+            LEDGER.declare("prices", section()).help("The prices in usage reports.");
+    private static final Setting<Long> CORE_HOUR = PRICES.declare("core-hour", parsedBy(LedgerSettings::price))
+            .byDefault(0L)
+            .help("The price of one hour of CPU time on one core.");
+    private static final Setting<Long> GIB_HOUR = PRICES.declare("gib-hour", parsedBy(LedgerSettings::price))
+            .byDefault(0L)
+            .help("The price of using one GiB of memory for one hour.");
+
+    public static final SettingsSection<LedgerSettings> SECTION = new SettingsSection<>(LEDGER) {
+
+        @Override
+        protected LedgerSettings read(SectionReader top, Path base, Settings core) {
+            return LedgerSettings.read(top.sectionOrEmpty(LEDGER), base);
+        }
+    };
 
     /// @param url the PostgreSQL JDBC URL, without a password
     /// @param passwordFile a file with the password on one line. Without this file, the driver uses `~/.pgpass` or
@@ -51,16 +68,16 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
     public record Database(String url, Optional<String> user, Optional<Path> passwordFile) {}
 
     private static LedgerSettings read(SectionReader section, Path base) {
-        Duration keep = section.duration("keep", Duration.ofDays(32), Duration.ofDays(3660), DEFAULT.keep());
-        Optional<String> url = section.value("database", LedgerSettings::url);
-        Optional<String> user = section.string("user");
-        Optional<Path> password = section.file("password-file", base);
-        if (url.isEmpty() && (user.isPresent() || password.isPresent()) && !section.has("database"))
-            section.error(user.isPresent() ? "user" : "password-file", "can only be used when ledger.database is set");
+        Duration keep = section.get(KEEP);
+        Optional<String> url = section.find(DATABASE);
+        Optional<String> user = section.find(USER);
+        Optional<Path> password = section.file(PASSWORD_FILE, base);
+        if (url.isEmpty() && (user.isPresent() || password.isPresent()) && !section.has(DATABASE))
+            section.error(user.isPresent() ? USER : PASSWORD_FILE, "can only be used when ledger.database is set");
         if (password.isPresent() && Files.notExists(password.get()))
-            section.error("password-file", "refers to a file that does not exist: " + password.get());
-        SectionReader prices = section.sectionOrEmpty("prices");
-        Prices paid = new Prices(price(prices, "core-hour"), price(prices, "gib-hour"));
+            section.error(PASSWORD_FILE, "refers to a file that does not exist: " + password.get());
+        SectionReader prices = section.sectionOrEmpty(PRICES);
+        Prices paid = new Prices(prices.get(CORE_HOUR), prices.get(GIB_HOUR));
         prices.rejectUnknownKeys();
         section.rejectUnknownKeys();
         return new LedgerSettings(keep, url.map(it -> new Database(it, user, password)), paid);
@@ -78,12 +95,9 @@ public record LedgerSettings(Duration keep, Optional<Database> database, Prices 
     }
 
     /// Reads a price and returns it in millionths of the currency unit.
-    private static long price(SectionReader section, String key) {
-        return section.value(key, text -> {
-                    if (!PRICE.matcher(text).matches())
-                        throw new InvalidValueException("must be an amount of money such as 0.04", text);
-                    return new BigDecimal(text).movePointRight(6).longValueExact();
-                })
-                .orElse(0L);
+    private static long price(String text) {
+        if (!PRICE.matcher(text).matches())
+            throw new InvalidValueException("must be an amount of money such as 0.04", text);
+        return new BigDecimal(text).movePointRight(6).longValueExact();
     }
 }

@@ -24,6 +24,7 @@ import org.carrel.auth.file.UsersFileContent;
 import org.carrel.base.file.FileAccessProbe;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.base.json.Json;
+import org.carrel.base.yaml.JsonSchemaWriter;
 import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SourcePosition;
 import org.carrel.config.Configuration;
@@ -52,6 +53,7 @@ import org.carrel.server.health.UsersFileMismatchAlerts;
 import org.carrel.server.host.Privileges;
 import org.carrel.server.host.StateDirectory;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -70,6 +72,14 @@ public final class CheckCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Settings file (default: carrel.yaml in the standard location).")
     private @Nullable Path file;
+
+    @Option(names = "--config", paramLabel = "FILE", description = "Settings file, as an alternative to the argument.")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--schema",
+            description = "Do not check the settings; instead, print their JSON Schema for editors.")
+    private boolean schema;
 
     @Option(names = "--json", description = "Print the results as JSON, for editors and other programs.")
     private boolean json;
@@ -90,7 +100,15 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
 
-        Configuration configuration = features.configuration(Optional.ofNullable(file));
+        if (file != null && config != null)
+            throw new CommandLine.ParameterException(
+                    new CommandLine(this), "Specify the settings file either as an argument or with --config.");
+        if (schema) {
+            System.out.println(
+                    Json.pretty(JsonSchemaWriter.schemaOf(features.schema().topLevel())));
+            return 0;
+        }
+        Configuration configuration = features.configuration(Optional.ofNullable(file == null ? config : file));
         Optional<Settings> settings = configuration.load() instanceof Configuration.Loaded.Usable usable
                 ? Optional.of(usable.settings())
                 : Optional.empty();

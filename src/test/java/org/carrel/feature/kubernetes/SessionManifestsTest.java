@@ -196,7 +196,10 @@ class SessionManifestsTest {
         var findings = new SettingsReport.Collector();
         var fields = (SettingsTree.Fields)
                 YamlTreeParser.document("pod: {spec: {}}", "app.yaml", findings).orElseThrow();
-        assertThat(new KubernetesAppSchema().readOptions(new SectionReader(fields, "kubernetes", findings), false))
+        assertThat(new KubernetesAppSchema()
+                        .readOptions(
+                                new SectionReader(new KubernetesAppSchema().keys(), fields, "kubernetes", findings),
+                                false))
                 .isEmpty();
         assertThat(findings.report().pretty()).contains("allowed only in the settings file");
     }

@@ -50,13 +50,15 @@ class CheckCommandTest {
         Path users = directory.resolve("users");
         if (Files.notExists(users)) Files.writeString(users, "");
         Path file = Files.writeString(directory.resolve("carrel.yaml"), settings);
+        return run(Stream.concat(Stream.of(file.toString()), Stream.of(more)).toArray(String[]::new));
+    }
+
+    private String run(String... arguments) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream before = System.out;
         System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
         try {
-            exit = new CommandLine(new CheckCommand(Features.ALL))
-                    .execute(Stream.concat(Stream.of(file.toString()), Stream.of(more))
-                            .toArray(String[]::new));
+            exit = new CommandLine(new CheckCommand(Features.ALL)).execute(arguments);
         } finally {
             System.setOut(before);
         }
@@ -69,6 +71,23 @@ class CheckCommandTest {
         assertThat(found.at("/items/0/severity").asText()).isEqualTo("error");
         assertThat(found.at("/items/0/line").asInt()).isEqualTo(2);
         assertThat(found.at("/items/0/message").asText()).startsWith("unknown key");
+    }
+
+    @Test
+    void takes_the_file_from_the_config_option() throws Exception {
+        String file =
+                Files.writeString(directory.resolve("other.yaml"), "idel: 1h\n").toString();
+        assertThat(run("--config", file)).contains("other.yaml:1:1: error: unknown key");
+        assertThat(run("--config", file, file)).isEmpty();
+        assertThat(exit).isEqualTo(2);
+    }
+
+    @Test
+    void prints_the_schema_even_if_the_settings_are_invalid() throws Exception {
+        JsonNode schema = Json.readTree(check("idel: 1h\n", "--schema").getBytes(StandardCharsets.UTF_8));
+        assertThat(schema.at("/properties/backup/properties/keep/default").asInt())
+                .isEqualTo(14);
+        assertThat(exit).isZero();
     }
 
     @Test

@@ -1,15 +1,21 @@
 package org.carrel.feature.backup.service;
 
+import static org.carrel.base.yaml.ValueType.duration;
+import static org.carrel.base.yaml.ValueType.number;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.section;
+import static org.carrel.base.yaml.ValueType.text;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.format.DateTimeParseException;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.SettingsTree;
-import org.carrel.config.SettingScope;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 import org.carrel.feature.backup.age.AgeRecipient;
@@ -21,35 +27,53 @@ import org.carrel.feature.backup.age.AgeRecipient;
 /// @param every the interval between backups, from 1 hour to 31 days, counted from `at`
 /// @param keep the number of recent backups to keep
 public record BackupSettings(Path to, String recipient, LocalTime at, Duration every, int keep) {
-    public static final SettingsSection<Optional<BackupSettings>> SECTION =
-            new SettingsSection<>("backup.to", "backup.recipient", "backup.at", "backup.every", "backup.keep") {
-                @Override
-                protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-                    // One node backs up the whole cluster, and root creates the target directory.
-                    return Map.of("backup", SettingScope.LOCAL);
-                }
-
-                @Override
-                protected Optional<BackupSettings> read(SectionReader top, Path base, Settings core) {
-                    return top.section("backup").flatMap(section -> BackupSettings.read(section, base));
-                }
-            };
 
     private static final LocalTime DEFAULT_TIME = LocalTime.of(3, 0);
     private static final int DEFAULT_KEEP = 14;
 
+    // One node backs up the whole cluster, and root creates the target directory.
+    private static final Setting<Void> BACKUP =
+            Setting.of("backup", section()).scope(SettingScope.LOCAL).help("Scheduled backups.");
+    private static final Setting<String> TO = BACKUP.declare("to", text())
+            .describeDefault("required")
+            .help("The directory for backup files. The directory must be owned by the system user that runs"
+                    + " Carrel. Carrel creates the directory if it does not exist.");
+    private static final Setting<String> RECIPIENT = BACKUP.declare("recipient", parsedBy(BackupSettings::recipient))
+            .describeDefault("required")
+            .help("The public key that `age-keygen` printed. The backups cannot be opened without the matching"
+                    + " private key.");
+    private static final Setting<LocalTime> AT = BACKUP.declare("at", parsedBy(BackupSettings::time))
+            .byDefault(DEFAULT_TIME)
+            .help("The time of day at which the backup starts.");
+    private static final Setting<Duration> EVERY = BACKUP.declare(
+                    "every", duration(Duration.ofHours(1), Duration.ofDays(31)))
+            .byDefault(Duration.ofDays(1))
+            .help("The interval between backups, from {range}. The intervals are counted from the time of day"
+                    + " in `backup.at`.");
+    private static final Setting<Integer> KEEP = BACKUP.declare("keep", number(1, 1000))
+            .byDefault(DEFAULT_KEEP)
+            .help("The number of recent backups to keep.");
+
+    public static final SettingsSection<Optional<BackupSettings>> SECTION = new SettingsSection<>(BACKUP) {
+
+        @Override
+        protected Optional<BackupSettings> read(SectionReader top, Path base, Settings core) {
+            return top.section(BACKUP).flatMap(section -> BackupSettings.read(section, base));
+        }
+    };
+
     private static Optional<BackupSettings> read(SectionReader section, Path base) {
-        Optional<Path> to = section.location("to", base);
-        Optional<String> recipient = section.value("recipient", BackupSettings::recipient);
-        for (String key : new String[] {"to", "recipient"})
+        Optional<Path> to = section.location(TO, base);
+        Optional<String> recipient = section.find(RECIPIENT);
+        for (Setting<?> key : List.of(TO, RECIPIENT))
             if (!section.has(key))
                 section.error(
                         key,
                         "is missing; backups require a target directory (`to`)"
                                 + " and a public key for encryption (`recipient`)");
-        LocalTime at = section.value("at", BackupSettings::time).orElse(DEFAULT_TIME);
-        Duration every = section.duration("every", Duration.ofHours(1), Duration.ofDays(31), Duration.ofDays(1));
-        int keep = section.number("keep", 1, 1000, DEFAULT_KEEP);
+        LocalTime at = section.get(AT);
+        Duration every = section.get(EVERY);
+        int keep = section.get(KEEP);
         section.rejectUnknownKeys();
         return to.isEmpty() || recipient.isEmpty()
                 ? Optional.empty()

@@ -14,11 +14,11 @@ import org.carrel.base.file.TextFile;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.base.yaml.SectionReader;
+import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.config.CalendarReader;
 import org.carrel.domain.app.ExpectedUsers;
 import org.carrel.domain.idle.IdlePolicy;
-import org.carrel.domain.machine.SlotToken;
 import org.carrel.feature.pools.model.EngineGuarantees;
 import org.carrel.feature.pools.model.MachineTemplate;
 import org.carrel.feature.pools.model.PoolRules;
@@ -27,8 +27,6 @@ import org.carrel.feature.pools.model.PoolRules.Binding;
 /// Reads the `pools:` section, which has one entry for each pool of cloud instances.
 public final class PoolReader {
     static final int MAX_POOLS = 20;
-    private static final int DEFAULT_MAX_MACHINES = 10;
-    private static final int RSTUDIO_PORT = 8787;
     private static final int MAX_USER_DATA_BYTES = 16 << 10;
     /// The minimum idle timeout. A shorter timeout would stop the machines of users who are only pausing to think.
     public static final Duration MIN_IDLE_TIMEOUT = Duration.ofMinutes(5);
@@ -62,14 +60,14 @@ public final class PoolReader {
     /// @param base the directory against which relative paths are resolved
     public static List<PoolSettings> read(SectionReader top, Path base) {
         List<PoolSettings> read = new ArrayList<>();
-        SectionReader pools = top.sectionOrEmpty("pools");
-        if (pools.keys().size() > MAX_POOLS) top.error("pools", "can have at most " + MAX_POOLS + " pools");
+        SectionReader pools = top.sectionOrEmpty(PoolKeys.POOLS);
+        if (pools.keys().size() > MAX_POOLS) top.error(PoolKeys.POOLS, "can have at most " + MAX_POOLS + " pools");
         else
             for (String name : List.copyOf(pools.keys())) {
-                Optional<SectionReader> section = pools.section(name);
+                Optional<SectionReader> section = pools.section(PoolKeys.POOLS.entry(name));
                 if (!POOL_NAME.matcher(name).matches())
                     pools.error(
-                            name,
+                            PoolKeys.POOLS.entry(name),
                             "is not a valid pool name; use 1 to 31 characters (a-z, 0-9 and -), starting with a letter");
                 else section.flatMap(it -> pool(name, it, base)).ifPresent(read::add);
             }
@@ -77,47 +75,45 @@ public final class PoolReader {
     }
 
     private static Optional<PoolSettings> pool(String name, SectionReader section, Path base) {
-        section.value("engine", PoolReader::engine);
-        Optional<Integer> agent =
-                section.has("agent") ? Optional.of(section.number("agent", 1, 65535, 1)) : Optional.empty();
-        int max = section.number("max", 1, SlotToken.MAX_SLOTS, DEFAULT_MAX_MACHINES);
-        int minFree = section.number("min-free", 0, SlotToken.MAX_SLOTS, 0);
-        int stopped = section.number("stopped", 0, SlotToken.MAX_SLOTS, 0);
-        for (String key : List.of("min-free", "stopped"))
-            if (agent.isEmpty() && (key.equals("stopped") ? stopped : minFree) > 0)
+        section.find(PoolKeys.ENGINE);
+        Optional<Integer> agent = section.find(PoolKeys.AGENT);
+        int max = section.get(PoolKeys.MAX);
+        int minFree = section.get(PoolKeys.MIN_FREE);
+        int stopped = section.get(PoolKeys.STOPPED);
+        for (Setting<?> key : List.of(PoolKeys.MIN_FREE, PoolKeys.STOPPED))
+            if (!section.has(PoolKeys.AGENT) && (key.equals(PoolKeys.STOPPED) ? stopped : minFree) > 0)
                 section.error(
                         key,
                         "requires the Carrel agent on the pool's machines. Without the agent, a machine that was"
                                 + " launched in advance cannot be assigned to a user. To use the"
                                 + " agent, set `agent: 8786` and use an image with Carrel in /opt/carrel");
-        if (minFree > max) section.error("min-free", "must be at most `max` (" + max + "), not " + minFree);
-        for (String key : List.of("image", "type"))
+        if (minFree > max) section.error(PoolKeys.MIN_FREE, "must be at most `max` (" + max + "), not " + minFree);
+        for (Setting<?> key : List.of(PoolKeys.IMAGE, PoolKeys.TYPE))
             if (!section.has(key))
                 section.error(key, "is missing; a pool requires both `image` and `type` to launch machines");
         String userData = userData(section, base, agent.isPresent());
         MachineTemplate rental = new MachineTemplate(
                 name,
-                ec2Name(section, "purpose").orElse(name),
-                ec2Name(section, "region").orElse(""),
-                ec2Name(section, "image").orElse("?"),
-                ec2Name(section, "type").orElse("?"),
-                ec2Name(section, "key").orElse(""),
-                section.list("security-groups", PoolReader::ec2Name).orElse(List.of()),
-                ec2Name(section, "profile").orElse(""),
-                ec2Name(section, "subnet").orElse(""),
+                section.find(PoolKeys.PURPOSE).orElse(name),
+                section.find(PoolKeys.REGION).orElse(""),
+                section.find(PoolKeys.IMAGE).orElse("?"),
+                section.find(PoolKeys.TYPE).orElse("?"),
+                section.find(PoolKeys.KEY).orElse(""),
+                section.get(PoolKeys.SECURITY_GROUPS),
+                section.find(PoolKeys.PROFILE).orElse(""),
+                section.find(PoolKeys.SUBNET).orElse(""),
                 userData,
                 "",
                 tags(section),
-                section.flag("spot"),
-                section.number("web", 1, 65535, RSTUDIO_PORT),
+                section.get(PoolKeys.SPOT),
+                section.get(PoolKeys.WEB),
                 agent,
-                section.flag("inherit"),
-                section.value("endpoint", PoolReader::endpoint));
-        PoolRules.Cost cost = cost(section.sectionOrEmpty("cost"));
+                section.get(PoolKeys.INHERIT),
+                section.find(PoolKeys.ENDPOINT));
+        PoolRules.Cost cost = cost(section.sectionOrEmpty(PoolKeys.COST));
         IdlePolicy idle = idle(section);
         List<ExpectedUsers> calendar = CalendarReader.read(section);
-        EngineGuarantees engine = EngineGuarantees.EC2.withLag(section.duration(
-                "lag", EngineGuarantees.MIN_LAG, EngineGuarantees.MAX_LAG, EngineGuarantees.EC2.lag()));
+        EngineGuarantees engine = EngineGuarantees.EC2.withLag(section.get(PoolKeys.LAG));
         section.rejectUnknownKeys();
         try {
             Binding binding = agent.isPresent() ? Binding.BY_CLAIM : Binding.AT_LAUNCH;
@@ -129,32 +125,28 @@ public final class PoolReader {
         }
     }
 
-    private static String engine(String text) {
+    static String engine(String text) {
         if (text.equals("ec2")) return text;
         throw new InvalidValueException("must be ec2", text);
     }
 
-    private static Optional<String> ec2Name(SectionReader section, String key) {
-        return section.value(key, PoolReader::ec2Name);
-    }
-
-    private static String ec2Name(String text) {
+    static String ec2Name(String text) {
         if (EC2_NAME.matcher(text).matches()) return text;
         throw new InvalidValueException("must be a valid EC2 name or ID", text);
     }
 
-    private static String endpoint(String text) {
+    static String endpoint(String text) {
         if (text.matches("https?://[A-Za-z0-9.\\[\\]:-]{1,200}/?")) return text;
         throw new InvalidValueException("must be a URL such as https://ec2.cloud.example", text);
     }
 
     private static Map<String, String> tags(SectionReader section) {
-        Map<String, String> tags = section.stringMap("tags");
-        if (tags.size() > 40) section.error("tags", "can have at most 40 tags");
+        Map<String, String> tags = section.get(PoolKeys.TAGS);
+        if (tags.size() > 40) section.error(PoolKeys.TAGS, "can have at most 40 tags");
         tags.forEach((key, value) -> {
             if (key.length() > 128 || value.length() > 256 || key.startsWith("aws:") || key.startsWith("carrel:"))
                 section.error(
-                        "tags",
+                        PoolKeys.TAGS,
                         "contains the invalid tag \"" + SettingsTree.forDisplay(key)
                                 + "\"; tag names can have up to 128 characters and cannot start with"
                                 + " `aws:` or `carrel:`. Tag values can have up to 256 characters");
@@ -163,10 +155,11 @@ public final class PoolReader {
     }
 
     private static String userData(SectionReader section, Path base, boolean hasAgent) {
-        String agent = section.flag("spot") ? USER_DATA.replace("--port {agent}", "--port {agent} --spot") : USER_DATA;
+        String agent =
+                section.get(PoolKeys.SPOT) ? USER_DATA.replace("--port {agent}", "--port {agent} --spot") : USER_DATA;
         String defaultScript = hasAgent ? agent : "";
-        String text = section.value("user-data", file -> {
-                    Path path = section.fileAt("user-data", base, file);
+        String text = section.value(PoolKeys.USER_DATA, file -> {
+                    Path path = section.fileAt(PoolKeys.USER_DATA, base, file);
                     if (Files.notExists(path))
                         throw new IllegalArgumentException("refers to a file that does not exist: " + file);
                     try {
@@ -182,7 +175,7 @@ public final class PoolReader {
                 .orElse(defaultScript);
         if (hasAgent && !(text.contains("{token}") && text.contains("{key}")))
             section.error(
-                    "user-data",
+                    PoolKeys.USER_DATA,
                     "must pass `{token}` and `{key}` to the Carrel agent"
                             + " on the machine; see `carrel inside --help`");
         return text;
@@ -190,26 +183,27 @@ public final class PoolReader {
 
     /// Reads the `cost` section. Amounts are stored in millionths of an unspecified currency.
     private static PoolRules.Cost cost(SectionReader section) {
-        long hour = section.value("hour", PoolReader::money).orElse(0L);
-        Optional<Long> month = section.value("month", PoolReader::money);
+        long hour = section.get(PoolKeys.COST_HOUR);
+        Optional<Long> month = section.find(PoolKeys.COST_MONTH);
         if (month.isPresent() && hour == 0)
             section.error(
-                    "month", "requires cost.hour (the hourly price of one machine) to calculate the monthly cost");
+                    PoolKeys.COST_MONTH,
+                    "requires cost.hour (the hourly price of one machine) to calculate the monthly cost");
         section.rejectUnknownKeys();
         return new PoolRules.Cost(hour, month);
     }
 
-    private static long money(String text) {
+    static long money(String text) {
         if (!MONEY.matcher(text).matches()) throw new InvalidValueException("must be an amount such as 0.0832", text);
         return new BigDecimal(text).movePointRight(6).longValueExact();
     }
 
     private static IdlePolicy idle(SectionReader section) {
-        if (!section.has("idle") && !section.has("max-life")) return IdlePolicy.DEFAULT;
-        Optional<Duration> idle = section.durationOrNever("idle", IdlePolicy.DEFAULT.after());
+        if (!section.has(PoolKeys.IDLE) && !section.has(PoolKeys.MAX_LIFE)) return IdlePolicy.DEFAULT;
+        Optional<Duration> idle = section.get(PoolKeys.IDLE);
         if (idle.filter(time -> time.compareTo(MIN_IDLE_TIMEOUT) < 0).isPresent())
-            section.error("idle", "must be at least " + Quantities.format(MIN_IDLE_TIMEOUT) + ", or `never`");
-        Optional<Duration> life = section.durationOrNever("max-life", Optional.empty());
+            section.error(PoolKeys.IDLE, "must be at least " + Quantities.format(MIN_IDLE_TIMEOUT) + ", or `never`");
+        Optional<Duration> life = section.get(PoolKeys.MAX_LIFE);
         return new IdlePolicy(idle, IdlePolicy.DEFAULT.warning(), life);
     }
 }

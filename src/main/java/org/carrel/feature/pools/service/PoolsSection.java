@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.Suggestion;
-import org.carrel.config.SettingScope;
+import org.carrel.config.AppKeys;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsCheck;
 import org.carrel.config.SettingsSection;
@@ -23,10 +23,8 @@ import org.carrel.feature.pools.model.PoolRules;
 final class PoolsSection extends SettingsSection<List<PoolSettings>> {
     private static final String DEMO_POOL = "rstudio";
 
-    @Override
-    protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-        // Every node that defines a pool manages it, with that machine's cloud credentials.
-        return Map.of("pools", SettingScope.LOCAL);
+    PoolsSection() {
+        super(PoolKeys.POOLS);
     }
 
     @Override
@@ -35,10 +33,10 @@ final class PoolsSection extends SettingsSection<List<PoolSettings>> {
         List<String> names = pools.stream().map(PoolSettings::name).toList();
         for (MachineApp app : core.catalog().machines()) {
             if (names.isEmpty() || names.contains(app.pool())) continue;
-            SectionReader section =
-                    top.sectionOrEmpty("apps").sectionOrEmpty(app.id().value());
+            SectionReader section = top.sectionOrEmpty(AppKeys.APPS)
+                    .sectionOrEmpty(AppKeys.APPS.entry(app.id().value()));
             section.warning(
-                    "pool",
+                    AppKeys.POOL,
                     "refers to the pool \"" + SettingsTree.forDisplay(app.pool())
                             + "\", which is not in this file; check that the pool is defined on another node"
                             + Suggestion.hint(app.pool(), names));

@@ -1,11 +1,14 @@
 package org.carrel.feature.publishing.schedules;
 
+import static org.carrel.base.yaml.ValueType.duration;
+import static org.carrel.base.yaml.ValueType.number;
+import static org.carrel.base.yaml.ValueType.section;
+
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.SettingsTree;
-import org.carrel.config.SettingScope;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsSection;
 
@@ -16,24 +19,34 @@ import org.carrel.config.SettingsSection;
 public record ScheduleLimits(Duration minInterval, Duration timeout, int perPublisher) {
     public static final ScheduleLimits DEFAULT = new ScheduleLimits(Duration.ofMinutes(1), Duration.ofHours(1), 20);
 
-    public static final SettingsSection<ScheduleLimits> SECTION =
-            new SettingsSection<>("schedules.min-interval", "schedules.timeout", "schedules.per-publisher") {
-                @Override
-                protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-                    return Map.of("schedules", SettingScope.SHARED);
-                }
+    private static final Setting<Void> SCHEDULES =
+            Setting.of("schedules", section()).scope(SettingScope.SHARED).help("The limits of scheduled runs.");
+    private static final Setting<Duration> MIN_INTERVAL = SCHEDULES
+            .declare("min-interval", duration(Duration.ofMinutes(1), Duration.ofDays(1)))
+            .byDefault(DEFAULT.minInterval)
+            .help("The shortest interval that owners can choose, in whole minutes and at most `1d`. If you"
+                    + " raise it, existing schedules with a shorter interval use this one.");
+    private static final Setting<Duration> TIMEOUT = SCHEDULES
+            .declare("timeout", duration(Duration.ofSeconds(10), Duration.ofDays(1)))
+            .byDefault(DEFAULT.timeout)
+            .help("Carrel stops a run that takes longer.");
+    private static final Setting<Integer> PER_PUBLISHER = SCHEDULES
+            .declare("per-publisher", number(0, 100))
+            .byDefault(DEFAULT.perPublisher)
+            .help("How many of one publisher's apps can have a schedule. Lowering the number does not affect"
+                    + " existing schedules, except that `0` turns off all schedules and *Run now*.");
 
-                @Override
-                protected ScheduleLimits read(SectionReader top, Path base, Settings core) {
-                    return ScheduleLimits.read(top.sectionOrEmpty("schedules"));
-                }
-            };
+    public static final SettingsSection<ScheduleLimits> SECTION = new SettingsSection<>(SCHEDULES) {
+
+        @Override
+        protected ScheduleLimits read(SectionReader top, Path base, Settings core) {
+            return ScheduleLimits.read(top.sectionOrEmpty(SCHEDULES));
+        }
+    };
 
     private static ScheduleLimits read(SectionReader section) {
-        ScheduleLimits limits = new ScheduleLimits(
-                section.duration("min-interval", Duration.ofMinutes(1), Duration.ofDays(1), DEFAULT.minInterval),
-                section.duration("timeout", Duration.ofSeconds(10), Duration.ofDays(1), DEFAULT.timeout),
-                section.number("per-publisher", 0, 100, DEFAULT.perPublisher));
+        ScheduleLimits limits =
+                new ScheduleLimits(section.get(MIN_INTERVAL), section.get(TIMEOUT), section.get(PER_PUBLISHER));
         section.rejectUnknownKeys();
         return limits;
     }

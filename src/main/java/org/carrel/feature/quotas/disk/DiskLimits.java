@@ -1,5 +1,9 @@
 package org.carrel.feature.quotas.disk;
 
+import static org.carrel.base.yaml.ValueType.mapOf;
+import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.text;
+
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -7,9 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.yaml.SectionReader;
-import org.carrel.base.yaml.SettingsTree;
+import org.carrel.base.yaml.Setting;
+import org.carrel.base.yaml.SettingScope;
+import org.carrel.config.CoreKeys;
 import org.carrel.config.QuotaReader;
-import org.carrel.config.SettingScope;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsCheck;
 import org.carrel.config.SettingsSection;
@@ -21,38 +26,28 @@ import org.carrel.domain.user.UserId;
 public record DiskLimits(long defaultBytes, Map<UserId, Long> byUser, GroupRules groups, GroupDiskLimits shared) {
     private static final int MAX_USERS = 10_000;
 
+    private static final Setting<Long> DISK = Setting.of("disk", parsedBy(QuotaReader::diskBytes))
+            .byDefault(GroupRule.UNLIMITED_DISK, "unlimited")
+            .scope(SettingScope.SHARED)
+            .live()
+            .help("The quota of users who have no other quota.");
+    private static final Setting<Map<String, String>> DISK_BY_USER = Setting.of("disk-by-user", mapOf(text()))
+            .scope(SettingScope.SHARED)
+            .live()
+            .help("The quotas of up to 10,000 individual users. They override both other settings.");
+
     public static final SettingsSection<DiskLimits> SECTION =
-            new SettingsSection<>("homes.disk", "homes.disk-by-user", "homes.group-disk", "homes.group-disk-by-name") {
-                @Override
-                protected Map<String, SettingScope> scopes(SettingsTree.Fields top) {
-                    return Map.of(
-                            "homes.disk",
-                            SettingScope.SHARED,
-                            "homes.disk-by-user",
-                            SettingScope.SHARED,
-                            "homes.group-disk",
-                            SettingScope.SHARED,
-                            "homes.group-disk-by-name",
-                            SettingScope.SHARED);
-                }
+            new SettingsSection<>(CoreKeys.HOMES.withOnly(
+                    DISK, DISK_BY_USER, GroupDiskLimits.GROUP_DISK, GroupDiskLimits.GROUP_DISK_BY_NAME)) {
 
                 @Override
                 protected DiskLimits read(SectionReader top, Path base, Settings core) {
-                    SectionReader homes = top.sectionOrEmpty("homes");
+                    SectionReader homes = top.sectionOrEmpty(CoreKeys.HOMES);
                     return new DiskLimits(
-                            homes.value("disk", QuotaReader::diskBytes).orElse(GroupRule.UNLIMITED_DISK),
+                            homes.get(DISK),
                             readUsers(homes),
                             core.catalog().groups(),
-                            GroupDiskLimits.read(
-                                    homes,
-                                    top.isSection("folders")
-                                            ? top.sectionOrEmpty("folders").keys()
-                                            : Set.of()));
-                }
-
-                @Override
-                protected boolean isReloadable() {
-                    return true;
+                            GroupDiskLimits.read(homes, top.namesIn("folders")));
                 }
 
                 @Override
@@ -79,13 +74,13 @@ public record DiskLimits(long defaultBytes, Map<UserId, Long> byUser, GroupRules
     }
 
     private static Map<UserId, Long> readUsers(SectionReader homes) {
-        SectionReader users = homes.sectionOrEmpty("disk-by-user");
-        if (users.keys().size() > MAX_USERS) homes.error("disk-by-user", "can have at most " + MAX_USERS + " users");
+        SectionReader users = homes.sectionOrEmpty(DISK_BY_USER);
+        if (users.keys().size() > MAX_USERS) homes.error(DISK_BY_USER, "can have at most " + MAX_USERS + " users");
         Map<UserId, Long> limits = new HashMap<>();
         for (String name : users.keys()) {
-            Optional<Long> bytes = users.value(name, QuotaReader::diskBytes);
+            Optional<Long> bytes = users.value(DISK_BY_USER.entry(name), QuotaReader::diskBytes);
             if (UserId.isWellFormed(name)) bytes.ifPresent(it -> limits.put(new UserId(name), it));
-            else users.error(name, "is not a valid user name");
+            else users.error(DISK_BY_USER.entry(name), "is not a valid user name");
         }
         return limits;
     }

@@ -1,4 +1,4 @@
-package org.carrel.config;
+package org.carrel.base.yaml;
 
 /// Says which nodes receive a setting when a revision is applied.
 public enum SettingScope {
