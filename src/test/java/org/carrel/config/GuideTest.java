@@ -95,11 +95,9 @@ class GuideTest {
                 for (var block : BLOCK.matcher(Files.readString(page)).results().toList()) {
                     String yaml = block.group(2).indent(-block.group(1).length());
                     if (page.endsWith("helm.md")) yaml = helmSettings(yaml);
-                    // An indented example is one identity provider or one app.
-                    if (yaml.startsWith("    ")) yaml = "sign-in:\n  providers:\n" + yaml;
-                    else if (yaml.startsWith("  ")) yaml = "apps:\n" + yaml;
+
                     boolean isComposeFile = yaml.startsWith("services:");
-                    if (!isComposeFile) examples.add(yaml);
+                    if (!isComposeFile) examples.add(enclosingKeys(page, yaml) + yaml);
                 }
         }
         assertThat(examples).hasSizeGreaterThan(15);
@@ -111,5 +109,14 @@ class GuideTest {
         String[] parts = values.split("(?m)^settings:\\n");
         assertThat(parts).as("the values before and after `settings:`").hasSize(2);
         return parts[1].indent(-2);
+    }
+
+    /// Returns the lines that an indented example omits. Such an example is part of a provider or of an app.
+    private static String enclosingKeys(Path page, String yaml) {
+        int depth = (yaml.length() - yaml.stripLeading().length()) / 2;
+        List<String> keys = page.getFileName().toString().startsWith("sign-in")
+                ? List.of("sign-in:\n", "  providers:\n", "    uni:\n")
+                : List.of("apps:\n", "  app:\n");
+        return String.join("", keys.subList(0, depth));
     }
 }
