@@ -40,6 +40,7 @@ class ArchitectureTest {
         cluster/view: domain base
         session: domain base auth/identity api cluster/view cluster
         cluster: domain base api cluster/view
+        cluster/content: domain base cluster/trust cluster/view cluster
         cluster/store: domain base
         cluster/trust: domain base cluster/store
         config: SHARED cluster/trust
@@ -47,7 +48,7 @@ class ArchitectureTest {
         peer/membership: SHARED config
         peer/transport: SHARED cluster/trust
         peer/legacy: SHARED cluster/store cluster/trust auth
-        peer/rpc: SHARED cluster/store cluster/trust peer/transport peer/legacy
+        peer/rpc: SHARED cluster/content cluster/store cluster/trust peer/transport peer/legacy
         launch: SHARED
         launch/protocol: domain base launch
         launch/root: domain base launch launch/inside launch/protocol
@@ -130,6 +131,11 @@ class ArchitectureTest {
     @Test
     void features_meet_only_through_their_api_packages() throws IOException {
         assertNoDependency((from, to) -> areSiblings(FEATURE, from, to) && !to.matches("feature/[a-z]+/api/.*"));
+    }
+
+    @Test
+    void folders_do_not_need_publishing() throws IOException {
+        assertNoDependency((from, to) -> from.startsWith("feature/folders/") && to.startsWith("feature/publishing/"));
     }
 
     @Test

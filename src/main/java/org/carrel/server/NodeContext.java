@@ -1,14 +1,20 @@
 package org.carrel.server;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
+import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.AuditLog;
 import org.carrel.base.mail.MailQueue;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.mail.Mailer;
+import org.carrel.cluster.content.ContentArea;
+import org.carrel.cluster.content.ContentSource;
+import org.carrel.cluster.content.NodeContent;
 import org.carrel.cluster.store.Conflicts;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
@@ -32,6 +38,7 @@ public final class NodeContext {
     public final Extensions extensions = new Extensions();
     public final AuditLog audit;
     public final ReplicatedStore store;
+    public final NodeContent content;
     public final LegacyBridge legacy;
     public final UserServices users;
     public final AppServices apps;
@@ -57,6 +64,8 @@ public final class NodeContext {
         audit = closer.add(AuditLog.open(StateDirectory.AUDIT.in(settings), time));
         store = closer.add(ReplicatedStore.open(StateDirectory.STORE.in(settings), time));
         extensions.provide(AlertSource.class, Conflicts.watch(store));
+        content = new NodeContent(contentStores(settings), time);
+        extensions.provide(ContentSource.class, content);
         legacy = closer.add(new LegacyBridge(settings.stateDirectory()));
         users = new UserServices(
                 settings, store, legacy, launchers.passwordProviders(), clusterKey, audit, time, closer);
@@ -72,5 +81,18 @@ public final class NodeContext {
                         new MailQueue(Mailer.create(server.get()), server.get().perMinute(), time)))
                 : Optional.empty();
         mail.ifPresent(queue -> extensions.provide(AlertSource.class, queue));
+    }
+
+    private static Map<ContentArea, ArchiveStore> contentStores(Settings settings) throws IOException {
+        long reserve = settings.http().limits().diskReserveBytes();
+        Path archives = StateDirectory.PUBLISHING.in(settings).resolve("archives");
+        Path revisions = StateDirectory.REVISIONS.in(settings);
+        return Map.of(
+                ContentArea.ARCHIVES,
+                new ArchiveStore(archives, 2 * reserve),
+                ContentArea.REVISIONS,
+                new ArchiveStore(revisions.resolve("shared"), reserve),
+                ContentArea.GATEWAY_SETTINGS,
+                new ArchiveStore(revisions.resolve("gateways"), reserve));
     }
 }

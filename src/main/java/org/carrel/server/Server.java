@@ -11,6 +11,7 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
 import org.carrel.base.LoopFailures;
 import org.carrel.cluster.Members;
+import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.Configuration;
@@ -125,7 +126,9 @@ public final class Server implements AutoCloseable {
                     new WebServices(node, sessions, cluster),
                     openCertificate(),
                     this::awaitSharedState);
+            node.content.connect(new ContentPeers(cluster.views::current, cluster.nodes, cluster.peers), closer);
             for (Feature.Startup startup : startups) startup.start(running);
+            node.content.startCleanup(closer);
             agent().enforce(running.placements().weeklyHours());
             agent().keepWarm(running.placements()::warmShare);
 

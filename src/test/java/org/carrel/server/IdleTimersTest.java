@@ -54,13 +54,16 @@ class IdleTimersTest {
             "agent children",
             "agent logs",
             "agent mailbox",
+            "cleanup-archives",
+            "cleanup-gateway-settings",
+            "cleanup-revisions",
             "ended-logs-sweeper",
             "homes",
             "load-history",
             "session-ledger");
 
     /// Threads in these classes wait for events, with a timeout of an hour.
-    private static final List<String> EVENT_WAITS = List.of("ViewFollower.follow", "PublishedAppStore.awaitAfter");
+    private static final List<String> EVENT_WAITS = List.of("ViewFollower.follow");
 
     private static final Pattern TIMED_WAIT =
             Pattern.compile("#\\d+ \"(.*)\" (?:virtual )?TIMED_WAITING.*((?:\\n .*)+)");

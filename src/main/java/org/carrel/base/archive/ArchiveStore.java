@@ -1,9 +1,7 @@
 package org.carrel.base.archive;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,8 +12,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.carrel.base.Digests;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.PrivateDirectory;
@@ -31,30 +28,20 @@ public final class ArchiveStore {
     private static final long SPACE_CHECK_BYTES = 16L << 20;
 
     private final Path directory;
-    private final long maxBytes;
     private final long reserveBytes;
-    private final List<Predicate<Digest>> retained = new CopyOnWriteArrayList<>();
 
     /// Validates an archive before it is stored.
     public interface Check<T, E extends Exception> {
         T of(Path archive) throws E;
     }
 
-    /// Another node's store.
-    public interface Source {
-        /// Calls [ArchiveStore#piece] on that node.
-        Optional<byte[]> piece(Digest digest, long offset) throws IOException, InterruptedException;
-    }
-
     /// @param checked the result of the [Check]
     public record Stored<T>(Digest digest, long bytes, T checked) {}
 
     /// Opens the store and deletes any incomplete files that an earlier Carrel process left behind.
-    /// @param maxBytes the maximum size of a new archive. Lowering the limit does not affect stored archives
     /// @param reserveBytes the disk space that must stay free, so that sessions can start
-    public ArchiveStore(Path directory, long maxBytes, long reserveBytes) throws IOException {
+    public ArchiveStore(Path directory, long reserveBytes) throws IOException {
         this.directory = directory;
-        this.maxBytes = maxBytes;
         this.reserveBytes = reserveBytes;
         for (Path file : PrivateDirectory.list(directory)) if (isUnfinished(file)) Files.delete(file);
     }
@@ -63,52 +50,17 @@ public final class ArchiveStore {
         return file.toString().endsWith(AtomicFile.TEMP_SUFFIX);
     }
 
-    public long maxBytes() {
-        return maxBytes;
-    }
-
     public Path path(Digest digest) {
         return directory.resolve(digest.value());
-    }
-
-    /// Marks archives that another feature needs.
-    public void retain(Predicate<Digest> isNeeded) {
-        retained.add(isNeeded);
-    }
-
-    public boolean isRetained(Digest digest) {
-        return retained.stream().anyMatch(it -> it.test(digest));
     }
 
     public boolean has(Digest digest) {
         return Files.exists(path(digest));
     }
 
-    public Digest put(byte[] content) throws IOException {
-        return put(new ByteArrayInputStream(content), archive -> archive).digest();
-    }
-
-    public <T, E extends Exception> Stored<T> put(InputStream from, Check<T, E> check) throws IOException, E {
-        return put(from, maxBytes, check);
-    }
-
-    /// Stores an archive that another node has already accepted. Does nothing if that node lacks the archive.
-    ///
-    /// @return false if the node sent content with another digest
-    public boolean download(Digest digest, Source source, long limit) throws IOException, InterruptedException {
-        Optional<byte[]> first = source.piece(digest, 0);
-        if (first.isEmpty()) return true;
-        try {
-            return put(new RemoteArchiveStream(source, digest, first.get()), limit, archive -> archive)
-                    .digest()
-                    .equals(digest);
-        } catch (InterruptedIOException closing) {
-            throw new InterruptedException("interrupted while downloading an archive");
-        }
-    }
-
-    private <T, E extends Exception> Stored<T> put(InputStream from, long limit, Check<T, E> check)
-            throws IOException, E {
+    /// @param beforeStoring receives the digest just before the file gets its name
+    public <T, E extends Exception> Stored<T> put(
+            InputStream from, long limit, Check<T, E> check, Consumer<Digest> beforeStoring) throws IOException, E {
         Path temporary = Files.createTempFile(PrivateDirectory.make(directory), ".", AtomicFile.TEMP_SUFFIX);
         try {
             MessageDigest sum = Digests.sha256();
@@ -119,6 +71,7 @@ public final class ArchiveStore {
             T checked = check.of(temporary);
             Digest digest = new Digest(HexFormat.of().formatHex(sum.digest()));
             AtomicFile.sync(temporary);
+            beforeStoring.accept(digest);
             Files.move(temporary, path(digest), StandardCopyOption.ATOMIC_MOVE);
             AtomicFile.sync(directory);
             return new Stored<>(digest, bytes, checked);

@@ -1,3 +1,3 @@
-/// Writes, checks, stores and downloads `tar.gz` archives. Start with [ArchiveStore].
+/// Writes, checks and stores `tar.gz` archives. Start with [ArchiveStore].
 @org.jspecify.annotations.NullMarked
 package org.carrel.base.archive;

@@ -7,7 +7,6 @@ import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
-import org.carrel.feature.publishing.api.SharedArchives;
 import org.carrel.launch.GroupFolder;
 
 /// The replicated record of a read-only folder's newest upload. Its key is the folder's name.
@@ -19,15 +18,19 @@ public record FolderContent(Latest<Version> newest) implements Edited {
             .validIf((name, content) -> GroupFolder.NAME.matcher(name).matches()
                     && content.archive().digest().matches("[0-9a-f]{64}"));
 
+    /// @param digest the SHA-256 of a `tar.gz` archive, in hex
+    /// @param bytes the total size of its files
+    public record Archive(String digest, long bytes) {}
+
     /// One upload.
-    public record Version(SharedArchives.Stored archive, Instant uploadedAt) {}
+    public record Version(Archive archive, Instant uploadedAt) {}
 
     static FolderContent after(Optional<FolderContent> known, Version next, String writer) {
         return new FolderContent(known.map(it -> it.newest.setAt(next.uploadedAt, next, writer))
                 .orElse(Latest.firstAt(next.uploadedAt, next, writer)));
     }
 
-    SharedArchives.Stored archive() {
+    Archive archive() {
         return newest.value().archive();
     }
 

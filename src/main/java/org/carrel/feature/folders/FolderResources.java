@@ -1,19 +1,23 @@
 package org.carrel.feature.folders;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.carrel.api.ApiProtocol;
+import org.carrel.base.archive.ArchiveRefusal;
+import org.carrel.base.archive.TarArchive;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.BodyTooLargeException;
+import org.carrel.cluster.content.ArchiveLimit;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.feature.publishing.api.SharedArchives;
 import org.carrel.launch.GroupFolder;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
@@ -22,7 +26,8 @@ import org.carrel.web.rest.Route;
 public record FolderResources(
         Supplier<List<FolderSettings>> settings,
         ReplicatedMap<FolderContent> contents,
-        SharedArchives archives,
+        SharedContent archives,
+        ArchiveLimit defaultLimit,
         Deleter deleter,
         Audit audit,
         InstantSource time) {
@@ -103,7 +108,7 @@ public record FolderResources(
         FolderSettings folder = call.authorize(this::requireManaged);
         if (folder.folder().writable())
             throw call.refuse(409, "the folder is writable; add files to it in a session instead");
-        SharedArchives.Stored archive = store(call);
+        FolderContent.Archive archive = store(call, folder);
         FolderContent.Version version = new FolderContent.Version(archive, time.instant());
         try {
             contents.update(folder.name(), known -> FolderContent.after(known, version, contents.writer()));
@@ -118,14 +123,32 @@ public record FolderResources(
         return ApiCall.json(202, info(folder));
     }
 
-    private SharedArchives.Stored store(ApiCall call) throws IOException {
+    private FolderContent.Archive store(ApiCall call, FolderSettings folder) throws IOException {
+        long maxBytes = defaultLimit.bytes();
+        String tooLarge = "an upload can have at most " + TarArchive.MAX_ENTRIES + " files and " + (maxBytes >> 20)
+                + " MiB; remove files, or ask an administrator to raise folders." + folder.name() + ".size";
         try {
-            return switch (archives.store(call.request().body(archives.maxBytes()))) {
-                case SharedArchives.Stored stored -> stored;
-                case SharedArchives.Refused(int status, String reason) -> throw call.refuse(status, reason);
-            };
+            var stored = archives.put(call.request().body(maxBytes), maxBytes, file -> measure(call, file, maxBytes));
+            return new FolderContent.Archive(stored.digest().value(), stored.checked());
         } catch (BodyTooLargeException _) {
-            throw call.refuse(413, "the archive is too large; ask an administrator to raise publishing.size");
+            throw call.refuse(413, tooLarge);
+        } catch (ArchiveRefusal refused) {
+            throw switch (refused.reason()) {
+                case INVALID_ENTRY -> call.refuse(400, String.valueOf(refused.getMessage()));
+                case TOO_MANY_ENTRIES, TOO_LARGE -> call.refuse(413, tooLarge);
+                case DISK_FULL -> call.refuse(507, String.valueOf(refused.getMessage()));
+            };
+        }
+    }
+
+    /// Validates an untrusted archive, and returns the total size of its files.
+    private static long measure(ApiCall call, Path archive, long maxBytes) throws ArchiveRefusal {
+        try {
+            return TarArchive.read(archive, maxBytes, (_, _, _) -> {});
+        } catch (ArchiveRefusal refused) {
+            throw refused;
+        } catch (IOException | IllegalArgumentException _) {
+            throw call.refuse(400, "the upload is not a complete tar.gz archive; upload it again");
         }
     }
 }

@@ -9,11 +9,14 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.Loop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
+import org.carrel.cluster.content.ArchiveLimit;
+import org.carrel.cluster.content.ContentArea;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.config.SettingsSection;
+import org.carrel.domain.content.RetryPace;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAlerts;
-import org.carrel.feature.publishing.api.SharedArchives;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
@@ -26,7 +29,6 @@ public final class FoldersFeature implements Feature {
     private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STORAGE_CHECK_INTERVAL = Duration.ofSeconds(3);
     private static final Duration DELETION_RETRY_INTERVAL = Duration.ofMinutes(1);
-    private static final Duration DOWNLOAD_RETRY_INTERVAL = Duration.ofSeconds(10);
 
     @Override
     public List<SettingsSection<?>> settings() {
@@ -48,14 +50,13 @@ public final class FoldersFeature implements Feature {
                         .map(it -> it.restrictedBy(node.apps.configured.outdated()))
                         .toList();
         ReplicatedMap<FolderContent> contents = node.store.map(FolderContent.TYPE);
-        SharedArchives archives = node.extensions.require(SharedArchives.class);
-        archives.retain(digest -> contents.all().values().stream()
-                .anyMatch(it -> it.archive().digest().equals(digest)));
+        SharedContent archives = node.content.of(ContentArea.ARCHIVES);
         FolderGrants grants = new FolderGrants(
                 StateDirectory.AGENT.in(node.settings).resolve("folder-grants"), settings, node.users.statuses);
         FolderMonitor monitor = new FolderMonitor(node, settings, writable, grants);
         MemberFolders members = new MemberFolders(node, settings, grants, writable, monitor);
-        ReadOnlyCopies copies = new ReadOnlyCopies(contents, archives, node.apps.processLauncher::prepareFolder);
+        ReadOnlyCopies copies = new ReadOnlyCopies(
+                contents, archives, node.apps.processLauncher::prepareFolder, monitor.storesFolders());
         node.extensions.provide(SessionFolders.class, members);
         node.extensions.provide(AlertSource.class, members);
         node.extensions.provide(AlertSource.class, monitor);
@@ -87,12 +88,13 @@ public final class FoldersFeature implements Feature {
                         Loop.onDemand("folder-deletions", DELETION_RETRY_INTERVAL, deleted::setAsideUnprotected));
                 node.users.registry.onChange(deletions::request);
                 deletions.request();
-                Loop downloads =
-                        node.closer.add(Loop.onDemand("folder-downloads", DOWNLOAD_RETRY_INTERVAL, copies::update));
-                contents.subscribe((_, _) -> downloads.request());
             }
+            Runnable refresh = archives.add("folder-downloads", RetryPace.STEADY, copies);
+            contents.subscribe((_, _) -> refresh.run());
+            ArchiveLimit limit = node.extensions.find(ArchiveLimit.class).orElse(ArchiveLimit.DEFAULT);
             running.web()
-                    .addRoutes(new FolderResources(settings, contents, archives, deleted::delete, node.audit, node.time)
+                    .addRoutes(new FolderResources(
+                                    settings, contents, archives, limit, deleted::delete, node.audit, node.time)
                             .routes());
         };
     }

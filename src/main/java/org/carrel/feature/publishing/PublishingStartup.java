@@ -2,15 +2,20 @@ package org.carrel.feature.publishing;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;
 import org.carrel.base.AlertSource;
-import org.carrel.base.archive.ArchiveStore;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
+import org.carrel.cluster.content.ArchiveLimit;
+import org.carrel.cluster.content.ContentArea;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.Settings;
+import org.carrel.domain.content.RetryPace;
 import org.carrel.feature.publishing.api.PackageBuilder;
-import org.carrel.feature.publishing.api.SharedArchives;
 import org.carrel.feature.publishing.build.LocalToolchain;
 import org.carrel.feature.publishing.connect.ConnectApi;
 import org.carrel.feature.publishing.connect.ContentUrlHandler;
@@ -35,7 +40,6 @@ import org.carrel.feature.publishing.scaling.ScalingLoop;
 import org.carrel.feature.publishing.scaling.ScalingPeer;
 import org.carrel.feature.publishing.schedules.ScheduleStartup;
 import org.carrel.feature.publishing.service.AppDetailsStore;
-import org.carrel.feature.publishing.service.ArchiveSharing;
 import org.carrel.feature.publishing.service.BuildNodes;
 import org.carrel.feature.publishing.service.BuildRunner;
 import org.carrel.feature.publishing.service.Deployments;
@@ -49,11 +53,12 @@ import org.carrel.feature.publishing.service.PublishService;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.PublishedApps;
 import org.carrel.feature.publishing.service.PublishedCatalog;
+import org.carrel.feature.publishing.service.PublishedReleases;
 import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.feature.publishing.service.PublishingReader;
 import org.carrel.feature.publishing.service.ReleaseCleanup;
-import org.carrel.feature.publishing.service.ReleaseFetcher;
 import org.carrel.feature.publishing.service.ReleaseFiles;
+import org.carrel.feature.publishing.service.ReleaseInstaller;
 import org.carrel.feature.publishing.service.SynchronousAppStore;
 import org.carrel.feature.publishing.service.TrialStart;
 import org.carrel.feature.publishing.service.UploadOnlyPublishService;
@@ -84,18 +89,18 @@ import org.carrel.web.rest.Publishers;
 /// * `attach` sets up builds, which need the agent.
 /// * `start` sets up deployments, which need the cluster.
 final class PublishingStartup implements Feature.Startup {
-    private static final String ARCHIVES = "archives";
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
     private final NodeContext node;
     private final Settings settings;
     private final PublishingRules rules;
     private final InstantSource time;
-    private final PublishPeers others = new PublishPeers();
+    private final PublishPeers others;
     private final ApiLoads loads = new ApiLoads();
     private final PublishedAppStore store;
     private final RunStore runs;
     private final ScheduleStartup schedules;
-    private final ArchiveStore archives;
+    private final SharedContent archives;
     private final AppDetailsStore details;
     private final UploadedFiles uploads;
     private final CallCounter calls;
@@ -106,7 +111,8 @@ final class PublishingStartup implements Feature.Startup {
     private final LocalToolchain toolchain;
     private final OutputFiles outputs;
     private final ReportsStartup reports;
-    private final ReleaseFetcher keeper;
+    private final ReleaseInstaller installer;
+    private final PublishedReleases releases;
     private final PublishedCatalog catalog;
     private final EnvironmentBuilder environments;
 
@@ -115,56 +121,54 @@ final class PublishingStartup implements Feature.Startup {
         settings = node.settings;
         time = node.time;
         rules = settings.of(PublishingReader.SECTION);
-        Path kept = StateDirectory.PUBLISHING.in(settings);
+        others = new PublishPeers(node.content::peers);
         Path unpacked = StateDirectory.PUBLISHED.in(settings);
         this.store = store;
         runs = new RunStore(node.store.map(RunStore.TYPE));
         schedules = new ScheduleStartup(node, store, runs);
-        archives = new ArchiveStore(
-                kept.resolve(ARCHIVES),
-                rules.sizeBytes(),
-                2 * settings.http().limits().diskReserveBytes());
+        archives = node.content.of(ContentArea.ARCHIVES);
         publicApps = new PublicApps(store, node.store.map(PublicApps.TYPE), rules.visitors());
         node.apps.configured.onReload(
                 () -> publicApps.setSuspended(!RevisedRules.of(node).stillAllowsVisitors()));
         pins = new Pins(store, node.store.map(Pins.TYPE));
         details = new AppDetailsStore(node.store.map(AppDetailsStore.TYPE), store, archives);
-        uploads = node.closer.add(new UploadedFiles(store, details, archives, others));
+        uploads = new UploadedFiles(store, details, archives, others);
         calls = node.closer.add(new CallCounter(store.attach(node.store.map(DailyCalls.TYPE)), time));
         processRanges = new ProcessRanges(
                 store.attach(node.store.map(ProcessRanges.TYPE)), rules.apis().maxProcesses());
         toolchain = LocalToolchain.open(
                 node.apps.processLauncher, StateDirectory.AGENT.in(settings).resolve("builds"), unpacked, rules, time);
-        files = new ReleaseFiles(unpacked, archives, time);
-        keeper = node.closer.add(new ReleaseFetcher(store, archives, files, toolchain, others, runsSessions()));
+        files = new ReleaseFiles(unpacked, archives, rules.sizeBytes(), time);
+        installer = node.closer.add(new ReleaseInstaller(archives, files, toolchain));
+        releases = new PublishedReleases(new PublishedReleases.Parts(store, files, installer, others, runsSessions()));
         catalog = new PublishedCatalog(new PublishedCatalog.Parts(
                 node.apps.catalog(),
                 store,
                 details,
                 files,
-                keeper,
+                installer,
                 toolchain,
                 rules,
                 node.users.directory::groupsOf,
                 isPathMode()));
         node.apps.extendCatalog(catalog);
         environments = new EnvironmentBuilder(
-                new EnvironmentBuilder.Parts(runsSessions(), archives, files, keeper, others, rules, time));
+                new EnvironmentBuilder.Parts(runsSessions(), archives, files, installer, others, rules, time));
         node.extensions.provide(PackageBuilder.class, environments);
-        node.extensions.provide(SharedArchives.class, new ArchiveSharing(archives, others));
+        node.extensions.provide(ArchiveLimit.class, new ArchiveLimit(rules.sizeBytes()));
         node.extensions.provide(PathModeRule.class, catalog);
-        outputs = node.closer.add(new OutputFiles(
-                new OutputFiles.Parts(store, runs, archives, files, toolchain.renderer(), others, time)));
+        outputs = new OutputFiles(new OutputFiles.Parts(store, runs, archives, files, toolchain.renderer(), others));
         catalog.serveOutputs(outputs::of);
         reports = new ReportsStartup(node, new Reports(store, runs, outputs, isPathMode()));
         node.extensions.provide(AlertSource.class, store::activeAlerts);
-        node.extensions.provide(AlertSource.class, keeper::activeAlerts);
+        node.extensions.provide(AlertSource.class, releases);
+        node.extensions.provide(AlertSource.class, environments.retained());
     }
 
     @Override
     public void attach(SessionServices sessions) throws IOException {
         if (settings.node().engine().isPresent()) {
-            node.extensions.provide(PublishService.class, new UploadOnlyPublishService(archives));
+            node.extensions.provide(PublishService.class, new UploadOnlyPublishService());
             return;
         }
         Agent agent = sessions.agent;
@@ -174,11 +178,10 @@ final class PublishingStartup implements Feature.Startup {
         node.extensions.provide(
                 RunExecutor.class,
                 node.closer.add(LocalRuns.open(new LocalRuns.Parts(
-                        journal, toolchain.renderer(), store, archives, files, keeper, others, time))));
+                        journal, toolchain.renderer(), store, archives, files, installer, others, time))));
         BuildRunner builds = new BuildRunner(
                 new BuildRunner.Parts(settings.node().name(), archives, files, toolchain, trial, others, rules, time));
-        node.extensions.provide(
-                PublishService.class, new LocalPublishService(archives, keeper, node.closer.add(builds)));
+        node.extensions.provide(PublishService.class, new LocalPublishService(installer, node.closer.add(builds)));
     }
 
     @Override
@@ -230,18 +233,18 @@ final class PublishingStartup implements Feature.Startup {
                         node.users.auth.identities(),
                         InstantSource.system(),
                         access,
-                        new StaticContent(keeper, outputs::current)));
+                        new StaticContent(installer, outputs::current)));
     }
 
     private Publishing serve(Agent agent, ClusterServices cluster) {
-        others.join(cluster.views, cluster.nodes);
-        outputs.start();
+        keepContent(agent);
         ObsoleteAppSessions obsolete = new ObsoleteAppSessions(catalog, agent, agent);
-        keeper.open(new ReleaseCleanup(store, archives, files, () -> directoriesInUse(agent), time), () -> {
+        Loop changes = node.closer.add(Loop.of("published-changes", RETRY_INTERVAL, () -> {
             obsolete.run();
-            uploads.synchronize();
-            store.tidy(cluster.isGateway());
-        });
+            return store.tidy(cluster.isGateway()) ? Trigger.REQUEST : Trigger.after(RETRY_INTERVAL);
+        }));
+        store.onChange(changes::request);
+        changes.start();
         SynchronousAppStore shared = new SynchronousAppStore(store, others);
         Deployments deployments = node.closer.add(new Deployments(
                 new Deployments.Parts(settings.node().name(), runsSessions(), shared, archives, rules, time)));
@@ -262,6 +265,18 @@ final class PublishingStartup implements Feature.Startup {
                         rules, who -> RevisedRules.of(node).mayStillPublish(who), cluster::isGateway, isPathMode()),
                 node.audit,
                 time);
+    }
+
+    private void keepContent(Agent agent) {
+        releases.addTo(archives);
+        environments.retained().addTo(archives);
+        uploads.start();
+        outputs.start();
+        archives.add(
+                "unpacked-releases",
+                RetryPace.STEADY,
+                new ReleaseCleanup(
+                        releases, environments.retained(), archives, files, installer, () -> directoriesInUse(agent)));
     }
 
     private Set<Path> directoriesInUse(Agent agent) {

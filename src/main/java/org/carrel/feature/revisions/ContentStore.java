@@ -5,22 +5,24 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.carrel.base.RandomBytes;
-import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.archive.TarArchive;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.content.ContentArea;
+import org.carrel.cluster.content.NodeContent;
+import org.carrel.cluster.content.SharedContent;
+import org.carrel.config.Revision;
 import org.carrel.config.SharedSettings;
 import org.carrel.domain.Digest;
-import org.carrel.feature.revisions.ContentCalls.Part;
 
 /// Stores the files of revisions by digest, and unpacks the apps.
 ///
@@ -32,31 +34,72 @@ import org.carrel.feature.revisions.ContentCalls.Part;
 /// ```
 ///
 /// Sessions cannot list these directories, so a session finds only its own app.
-final class ContentStore implements ContentCalls.Pieces {
-    static final long MAX_APP_BYTES = 1L << 30;
-    /// Protects uploads whose manifest has not been signed yet.
-    private static final Duration MIN_AGE = Duration.ofHours(1);
+final class ContentStore {
+    static final long MAX_APP_BYTES = ContentArea.REVISIONS.maxBytes();
 
     private final Path directory;
-    private final ArchiveStore shared;
-    private final ArchiveStore gateways;
+    private final SharedContent shared;
+    private final SharedContent gateways;
 
-    ContentStore(Path directory, long reserveBytes) throws IOException {
-        this.directory = directory;
-        shared = new ArchiveStore(directory.resolve(Part.SHARED.word()), MAX_APP_BYTES, reserveBytes);
-        gateways = new ArchiveStore(directory.resolve(Part.GATEWAYS.word()), SharedSettings.MAX_BYTES, reserveBytes);
+    /// The nodes that may have a file.
+    enum Part {
+        SHARED,
+        GATEWAYS;
+
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
-    ArchiveStore of(Part part) {
+    ContentStore(Path directory, NodeContent content) {
+        this.directory = directory;
+        shared = content.of(ContentArea.REVISIONS);
+        gateways = content.of(ContentArea.GATEWAY_SETTINGS);
+    }
+
+    SharedContent of(Part part) {
         return part == Part.GATEWAYS ? gateways : shared;
     }
 
-    @Override
-    public Optional<byte[]> piece(Part part, Digest digest, long offset) throws IOException {
-        return of(part).piece(digest, offset);
+    /// Returns the shared files of a revision. They include its apps once the index is stored on this node. A gateway
+    /// also keeps the settings for agents, so that an agent can catch up from any node.
+    List<Digest> sharedFiles(Content content) throws IOException {
+        List<Digest> files = new ArrayList<>(List.of(content.agents()));
+        files.addAll(withApps(content.apps()));
+        return files;
     }
 
-    SharedSettings settings(Part part, Digest digest) throws IOException {
+    private List<Digest> withApps(Digest index) throws IOException {
+        List<Digest> files = new ArrayList<>(List.of(index));
+        if (shared.has(index)) files.addAll(index(index).apps().values());
+        return files;
+    }
+
+    /// Returns the shared files of these revisions, and of the apps directories that [#prune] has kept.
+    Set<Digest> needed(List<Content> revisions) throws IOException {
+        Set<Digest> needed = new HashSet<>();
+        for (Content content : revisions) needed.addAll(sharedFiles(content));
+        for (Path entry : PrivateDirectory.list(directory.resolve("apps"))) {
+            String name = String.valueOf(entry.getFileName());
+            if (Digest.isWellFormed(name)) needed.addAll(withApps(new Digest(name)));
+        }
+        return needed;
+    }
+
+    /// Unpacks what this node's role needs. Missing files are downloaded first.
+    Revision prepare(SignedManifest revision, Content content, boolean isGateway)
+            throws IOException, InterruptedException {
+        shared.fetch(content.apps());
+        for (Digest file : sharedFiles(content)) shared.fetch(file);
+        if (isGateway) gateways.fetch(content.gateways());
+        return new Revision(
+                revision.number(),
+                revision.id(),
+                isGateway ? settings(Part.GATEWAYS, content.gateways()) : settings(Part.SHARED, content.agents()),
+                unpack(content.apps()).toString());
+    }
+
+    private SharedSettings settings(Part part, Digest digest) throws IOException {
         return SharedSettings.fromBytes(read(part, digest));
     }
 
@@ -64,7 +107,7 @@ final class ContentStore implements ContentCalls.Pieces {
         return Json.readResponse(read(Part.SHARED, digest), AppIndex.class);
     }
 
-    byte[] read(Part part, Digest digest) throws IOException {
+    private byte[] read(Part part, Digest digest) throws IOException {
         try (InputStream file = Files.newInputStream(of(part).path(digest))) {
             return file.readNBytes(SharedSettings.MAX_BYTES);
         }
@@ -76,7 +119,7 @@ final class ContentStore implements ContentCalls.Pieces {
         Map<String, Digest> apps = index(index).apps();
         for (Digest app : apps.values())
             create("trees", app, into -> {
-                shared.requireFreeSpace(TarArchive.read(shared.path(app), MAX_APP_BYTES, (_, _, _) -> {}));
+                shared.local().requireFreeSpace(TarArchive.read(shared.path(app), MAX_APP_BYTES, (_, _, _) -> {}));
                 AppArchive.unpack(shared.path(app), into);
             });
         return create("apps", index, into -> {
@@ -107,19 +150,17 @@ final class ContentStore implements ContentCalls.Pieces {
         }
     }
 
-    /// Deletes the files that neither the given revisions nor the given app indexes need.
+    /// Deletes the unpacked apps that neither the given revisions nor the given app indexes need.
     synchronized void prune(List<Content> revisions, Set<Digest> indexesInUse, Instant now) throws IOException {
-        Set<Digest> needed = new HashSet<>(indexesInUse);
-        revisions.forEach(content -> needed.add(content.apps()));
-        for (Digest index : List.copyOf(needed))
-            if (shared.has(index)) needed.addAll(index(index).apps().values());
-        revisions.forEach(content -> needed.addAll(List.of(content.agents(), content.gateways())));
-        for (String kind : List.of("apps", "trees", Part.SHARED.word(), Part.GATEWAYS.word()))
+        Set<Digest> needed = new HashSet<>();
+        for (Digest index : indexesInUse) needed.addAll(withApps(index));
+        for (Content content : revisions) needed.addAll(withApps(content.apps()));
+        for (String kind : List.of("apps", "trees"))
             for (Path entry : PrivateDirectory.list(directory.resolve(kind))) {
                 String name = String.valueOf(entry.getFileName());
                 if (Digest.isWellFormed(name) && needed.contains(new Digest(name))) continue;
                 // The entry is renamed first, so that a crash cannot leave half an app under its digest.
-                if (Files.getLastModifiedTime(entry).toInstant().isBefore(now.minus(MIN_AGE)))
+                if (Files.getLastModifiedTime(entry).toInstant().isBefore(now.minus(ContentArea.REVISIONS.minAge())))
                     PrivateDirectory.remove(Files.move(entry, entry.resolveSibling("." + RandomBytes.hex(8))));
             }
     }

@@ -13,7 +13,7 @@ import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.json.Json;
 import org.carrel.config.SettingsSplit;
 import org.carrel.domain.Digest;
-import org.carrel.feature.revisions.ContentCalls.Part;
+import org.carrel.feature.revisions.ContentStore.Part;
 
 /// This machine's settings and apps, before they become a revision.
 record Draft(SettingsSplit split, AppIndex apps) {

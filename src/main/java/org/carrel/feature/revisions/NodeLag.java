@@ -9,12 +9,15 @@ import org.carrel.base.json.Json;
 import org.carrel.config.OutdatedSettings;
 import org.carrel.config.Revision;
 import org.carrel.config.SharedSettings;
+import org.carrel.domain.Digest;
 import org.carrel.domain.app.AppId;
-import org.carrel.feature.revisions.ContentCalls.Part;
+import org.carrel.feature.revisions.ContentStore.Part;
+import org.carrel.server.ClusterServices;
 import org.carrel.server.NodeContext;
 
 /// Compares this node's settings with the cluster's current revision. It writes nothing, so it works on a full disk.
-record NodeLag(NodeContext node, RevisionRecords records, ContentFetcher fetcher) implements LagMonitor.Lag {
+record NodeLag(NodeContext node, RevisionRecords records, ContentStore store, ClusterServices cluster)
+        implements LagMonitor.Lag {
     @Override
     public Optional<SignedManifest> missedRevision() {
         return records.history().current().filter(it -> !isInUse(it));
@@ -47,9 +50,9 @@ record NodeLag(NodeContext node, RevisionRecords records, ContentFetcher fetcher
     }
 
     private List<String> changedSettings(Content content, String author) throws IOException, InterruptedException {
-        byte[] settings = fetcher.cluster().isGateway()
-                ? fetcher.read(Part.GATEWAYS, content.gateways(), author)
-                : fetcher.read(Part.SHARED, content.agents(), author);
+        byte[] settings = cluster.isGateway()
+                ? read(Part.GATEWAYS, content.gateways(), author)
+                : read(Part.SHARED, content.agents(), author);
         return SharedSettings.fromBytes(settings).changedKeys(node.revisions.sharedSettings());
     }
 
@@ -59,10 +62,14 @@ record NodeLag(NodeContext node, RevisionRecords records, ContentFetcher fetcher
         node.apps.configured.settings().catalog().apps().forEach(app -> changed.remove(app.id()));
         Optional<Revision> active = node.revisions.active();
         if (active.isEmpty()) return changed;
-        AppIndex next = Json.readResponse(fetcher.read(Part.SHARED, content.apps(), author), AppIndex.class);
-        fetcher.store().index(AppIndex.digestOf(active.get())).apps().forEach((name, digest) -> {
+        AppIndex next = Json.readResponse(read(Part.SHARED, content.apps(), author), AppIndex.class);
+        store.index(AppIndex.digestOf(active.get())).apps().forEach((name, digest) -> {
             if (digest.equals(next.apps().get(name))) AppId.nearest(name).ifPresent(changed::remove);
         });
         return changed;
+    }
+
+    private byte[] read(Part part, Digest digest, String author) throws IOException, InterruptedException {
+        return store.of(part).read(digest, SharedSettings.MAX_BYTES, Optional.of(author));
     }
 }

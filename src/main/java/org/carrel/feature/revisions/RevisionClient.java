@@ -13,7 +13,7 @@ import org.carrel.base.http.client.StreamingRequestBody;
 import org.carrel.base.json.Json;
 import org.carrel.config.SharedSettings;
 import org.carrel.domain.Digest;
-import org.carrel.feature.revisions.ContentCalls.Part;
+import org.carrel.feature.revisions.ContentStore.Part;
 
 /// Calls [RevisionResources] through the local socket.
 record RevisionClient(ApiClient api) {

@@ -11,7 +11,7 @@ import org.carrel.base.http.Answer;
 import org.carrel.domain.Digest;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.revisions.ContentCalls.Part;
+import org.carrel.feature.revisions.ContentStore.Part;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 

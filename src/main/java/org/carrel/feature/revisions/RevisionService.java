@@ -4,31 +4,35 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.config.SharedSettings;
 import org.carrel.domain.Digest;
+import org.carrel.server.ClusterServices;
 import org.carrel.server.NodeContext;
 
 /// Checks and signs new revisions.
-record RevisionService(NodeContext node, ClusterKey key, RevisionRecords records, ContentFetcher fetcher)
+record RevisionService(
+        NodeContext node, ClusterKey key, RevisionRecords records, ContentStore store, ClusterServices cluster)
         implements Revisions {
     private static final Refused OUTDATED = new Refused(
             409, "another revision was applied in the meantime, so nothing was changed; run the command again");
 
     @Override
-    public Digest upload(ContentCalls.Part part, InputStream file) throws IOException {
-        return fetcher.store().of(part).put(file, stored -> stored).digest();
+    public Digest upload(ContentStore.Part part, InputStream file) throws IOException {
+        long maxBytes = part == ContentStore.Part.GATEWAYS ? SharedSettings.MAX_BYTES : ContentStore.MAX_APP_BYTES;
+        return store.of(part).put(file, maxBytes, stored -> stored).digest();
     }
 
     @Override
-    public byte[] piece(ContentCalls.Part part, Digest digest, long offset) throws IOException, InterruptedException {
-        fetcher.fetch(part, digest, "");
-        return fetcher.store().piece(part, digest, offset).orElseThrow(() -> new IOException("the file was deleted"));
+    public byte[] piece(ContentStore.Part part, Digest digest, long offset) throws IOException, InterruptedException {
+        store.of(part).fetch(digest);
+        return store.of(part).local().piece(digest, offset).orElseThrow(() -> new IOException("the file was deleted"));
     }
 
     @Override
     public RevisionOverview overview() {
         return new RevisionOverview(
                 records.history(),
-                records.statuses(fetcher.cluster().views.current()),
+                records.statuses(cluster.views.current()),
                 obstacle().orElse(null));
     }
 
@@ -37,7 +41,7 @@ record RevisionService(NodeContext node, ClusterKey key, RevisionRecords records
         if (!key.canSign())
             return Optional.of("this node does not have the cluster's private key, because it"
                     + " joined with a token; run the command on a node that has the key");
-        if (!fetcher.cluster().isGateway())
+        if (!cluster.isGateway())
             return Optional.of("this node is only an agent, so it does not receive the"
                     + " complete settings; run the command on a gateway that has the key");
         return Optional.empty();
@@ -71,7 +75,7 @@ record RevisionService(NodeContext node, ClusterKey key, RevisionRecords records
                 key);
         if (content.isPresent()) {
             Optional<String> error =
-                    RevisionFollower.firstError(node.revisions.check(fetcher.prepare(revision, content.get())));
+                    RevisionFollower.firstError(node.revisions.check(store.prepare(revision, content.get(), true)));
             if (error.isPresent())
                 return new Refused(
                         422, "nothing was changed, because this node cannot use the revision: " + error.get());

@@ -3,7 +3,7 @@ package org.carrel.feature.revisions;
 import java.io.IOException;
 import java.io.InputStream;
 import org.carrel.domain.Digest;
-import org.carrel.feature.revisions.ContentCalls.Part;
+import org.carrel.feature.revisions.ContentStore.Part;
 
 /// The operations behind [RevisionResources].
 interface Revisions {

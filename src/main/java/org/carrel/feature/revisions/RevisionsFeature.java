@@ -8,8 +8,8 @@ import org.carrel.base.Loop;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
 import org.carrel.cluster.trust.ClusterKey;
+import org.carrel.domain.content.RetryPace;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.NodeContext;
@@ -24,11 +24,6 @@ public final class RevisionsFeature implements Feature {
     }
 
     @Override
-    public void addCalls(NodeProtocol protocol) {
-        ContentCalls.addTo(protocol);
-    }
-
-    @Override
     public Startup open(NodeContext node) throws IOException {
         NodeName name = node.settings.node().name();
         if (node.clusterKey.isEmpty())
@@ -37,27 +32,21 @@ public final class RevisionsFeature implements Feature {
         ClusterKey key = node.clusterKey.get();
         RevisionRecords records =
                 new RevisionRecords(node.store, key, node.identity.orElseThrow().id(), name);
-        ContentStore store = new ContentStore(
-                StateDirectory.REVISIONS.in(node.settings),
-                node.settings.http().limits().diskReserveBytes());
-        node.extensions.provide(ContentCalls.Pieces.class, store);
+        ContentStore store = new ContentStore(StateDirectory.REVISIONS.in(node.settings), node.content);
         node.extensions.provide(ActiveRevisions.class, records);
         return running -> {
-            ContentFetcher fetcher = new ContentFetcher(store, running.cluster());
-            Loop loop = node.closer.add(Loop.onDemand(
-                    "revisions",
-                    RevisionFollower.RETRY_INTERVAL,
-                    new RevisionFollower(node, records, fetcher, running.sessions().agent)));
-            records.subscribe(loop::request);
+            new RevisionFollower(node, records, store, running.cluster(), running.sessions().agent).start();
             Loop lag = node.closer.add(Loop.onDemand(
                     "revision-lag",
-                    RevisionFollower.RETRY_INTERVAL,
-                    new LagMonitor(new NodeLag(node, records, fetcher), node.time)));
+                    RetryPace.URGENT.min(),
+                    new LagMonitor(new NodeLag(node, records, store, running.cluster()), node.time)));
             records.subscribe(lag::request);
             node.extensions.provide(AlertSource.class, new RevisionAlerts(records, running.cluster().views::current));
             running.web()
                     .addRoutes(new RevisionResources(
-                                    Optional.of(new RevisionService(node, key, records, fetcher)), name, node.audit)
+                                    Optional.of(new RevisionService(node, key, records, store, running.cluster())),
+                                    name,
+                                    node.audit)
                             .routes());
         };
     }

@@ -21,6 +21,7 @@ public final class NodeProtocol {
     public NodeProtocol() {
         NodeCalls.all().forEach(this::add);
         RemoteAllowedOptions.addTo(this);
+        RemoteContent.addTo(this);
     }
 
     public void add(NodeCall<?, ?>... added) {

@@ -28,7 +28,7 @@ public enum StateDirectory {
     PORTAL("portal"),
     /// The unpacked versions of published apps. If a version is missing, Carrel unpacks it again.
     PUBLISHED("published"),
-    /// Published apps with their secrets, and the archives of their versions.
+    /// The archives of published apps, environments and read-only folders.
     PUBLISHING("publishing"),
     /// The archives and the unpacked apps of revisions. A backup includes both, because the settings of a restored
     /// node refer to the unpacked apps.

@@ -15,10 +15,10 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
-import org.carrel.feature.publishing.api.SharedArchives;
 import org.carrel.launch.GroupFolder;
 import org.carrel.support.ManySessions;
 import org.carrel.support.MergeLaws;
+import org.carrel.support.TarGz;
 import org.carrel.support.TestRequest;
 import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,11 @@ class FoldersTest {
 
     private OutdatedSettings outdated = OutdatedSettings.NONE;
 
-    private int upload(String folder, String content, String user, String... groups) throws Exception {
+    private int upload(String folder, String file, String user, String... groups) throws Exception {
+        return upload(folder, new TarGz().file(file, "").bytes(), user, groups);
+    }
+
+    private int upload(String folder, byte[] content, String user, String... groups) throws Exception {
         return fixture.sendWithCsrf(TestRequest.post("/api/v1/folders/" + folder + "/content")
                         .as(user, groups)
                         .with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
@@ -49,8 +53,11 @@ class FoldersTest {
     void only_uploaders_and_administrators_replace_a_read_only_folder() throws Exception {
         assertThat(upload("data", "a", "ben", "stats")).isEqualTo(404);
         assertThat(upload("lab", "a", "root", "admin")).isEqualTo(409);
-        assertThat(upload("data", "", "ada")).isEqualTo(400);
-        assertThat(upload("data", "a".repeat(101), "ada")).isEqualTo(413);
+        assertThat(upload("data", new byte[1], "ada")).isEqualTo(400);
+        assertThat(upload("data", new byte[1001], "ada")).isEqualTo(413);
+        assertThat(upload("data", new TarGz().file("a", "a".repeat(1001)).bytes(), "ada"))
+                .isEqualTo(413);
+        assertThat(upload("data", "../a", "ada")).isEqualTo(400);
         assertThat(fixture.folderContents.all()).isEmpty();
         assertThat(upload("data", "a", "ada")).isEqualTo(202);
         assertThat(upload("data", "b", "root", "admin")).isEqualTo(202);
@@ -74,20 +81,22 @@ class FoldersTest {
 
     @Test
     void a_failed_update_keeps_the_previous_version_until_a_retry_succeeds() throws Exception {
-        ReadOnlyCopies copies = new ReadOnlyCopies(fixture.folderContents, fixture.archives, _ -> directory);
+        ReadOnlyCopies copies = new ReadOnlyCopies(fixture.folderContents, fixture.archives, _ -> directory, true);
         Path current = ReadOnlyCopies.current(directory);
         assertThat(current).isEmptyDirectory();
         upload("data", "first", "ada");
-        assertThat(copies.update()).isFalse();
+        assertThat(copies.install()).isTrue();
         Path first = current.toRealPath();
         upload("data", "second", "ada");
-        fixture.archives.isDiskFull = true;
-        assertThat(copies.update()).isTrue();
+        Path archive = fixture.archives.path(copies.needed().getFirst());
+        byte[] intact = Files.readAllBytes(archive);
+        Files.write(archive, new TarGz().file("second", "").file("../third", "").bytes());
+        assertThat(copies.install()).isFalse();
         assertThat(current.toFile().list()).containsExactly("first");
         assertThat(directory.toFile().list()).hasSize(3);
-        assertThat(copies.problems.activeAlerts()).singleElement().asString().contains("No space");
-        fixture.archives.isDiskFull = false;
-        assertThat(copies.update()).isFalse();
+        assertThat(copies.problems.activeAlerts()).singleElement().asString().contains("third");
+        Files.write(archive, intact);
+        assertThat(copies.install()).isTrue();
         assertThat(current.toFile().list()).containsExactly("second");
         assertThat(first).doesNotExist();
         assertThat(copies.problems.activeAlerts()).isEmpty();
@@ -111,7 +120,7 @@ class FoldersTest {
     }
 
     private static FolderContent.Version version(int bytes) {
-        return new FolderContent.Version(new SharedArchives.Stored("a".repeat(64), bytes), Instant.EPOCH);
+        return new FolderContent.Version(new FolderContent.Archive("a".repeat(64), bytes), Instant.EPOCH);
     }
 
     @Test

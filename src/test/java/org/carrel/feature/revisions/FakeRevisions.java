@@ -11,7 +11,7 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.json.Json;
 import org.carrel.domain.Digest;
 import org.carrel.domain.machine.NodeName;
-import org.carrel.feature.revisions.ContentCalls.Part;
+import org.carrel.feature.revisions.ContentStore.Part;
 import org.carrel.support.TestRequest;
 import org.carrel.web.rest.Route;
 

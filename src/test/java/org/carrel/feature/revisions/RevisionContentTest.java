@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,13 @@ import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.file.WriteFault;
 import org.carrel.base.json.Json;
 import org.carrel.base.yaml.SettingsReport;
+import org.carrel.cluster.content.ContentArea;
+import org.carrel.cluster.content.NodeContent;
 import org.carrel.config.SettingsSplit;
 import org.carrel.config.SharedSettings;
 import org.carrel.domain.Digest;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.feature.revisions.ContentCalls.Part;
+import org.carrel.feature.revisions.ContentStore.Part;
 import org.carrel.peer.rpc.NodeCall;
 import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.web.rest.Route;
@@ -43,7 +46,7 @@ class RevisionContentTest {
 
     @BeforeEach
     void createApp() throws IOException {
-        store = new ContentStore(directory.resolve("state"), 0);
+        store = open(0);
         app = PrivateDirectory.makeReadable(directory.resolve("app"));
         write("app.R", "first", "rw-r--r--");
     }
@@ -109,30 +112,29 @@ class RevisionContentTest {
 
         store.prune(kept, SessionPins.update(pins, Set.of("session"), Set.of(second)), later);
         assertThat(old).hasContent("first");
+        assertThat(store.needed(kept)).hasSize(4);
 
         store.prune(kept, SessionPins.update(pins, Set.of(), Set.of(second)), later);
         assertThat(old).doesNotExist();
         assertThat(current).hasContent("second");
-        assertThat(store.of(Part.SHARED).all()).hasSize(2);
+        assertThat(store.needed(kept)).hasSize(2);
     }
 
     @Test
     void a_full_disk_leaves_no_partial_app() throws IOException {
         Digest index = storeApp();
 
-        assertThatThrownBy(() -> new ContentStore(directory.resolve("state"), Long.MAX_VALUE).unpack(index))
-                .hasMessageContaining("disk space");
+        assertThatThrownBy(() -> open(Long.MAX_VALUE).unpack(index)).hasMessageContaining("disk space");
         assertThat(directory.resolve("state/trees")).isEmptyDirectory();
     }
 
     @Test
     void only_gateways_can_download_the_settings_for_gateways() throws IOException {
         NodeProtocol protocol = new NodeProtocol();
-        ContentCalls.addTo(protocol);
         Digest secret = store.of(Part.GATEWAYS).put(new byte[] {1});
 
         assertThat(protocol.find("/v1/revisions/gateways").orElseThrow().asks()).isEqualTo(NodeCall.GATEWAYS);
-        assertThat(store.piece(Part.SHARED, secret, 0)).isEmpty();
+        assertThat(store.of(Part.SHARED).local().piece(secret, 0)).isEmpty();
     }
 
     @Test
@@ -161,6 +163,16 @@ class RevisionContentTest {
                         "~ tls.key: (file)",
                         "- apps/b/",
                         "+ apps/d/");
+    }
+
+    private ContentStore open(long reserveBytes) throws IOException {
+        Path state = directory.resolve("state");
+        var stores = Map.of(
+                ContentArea.REVISIONS,
+                new ArchiveStore(state.resolve("shared"), reserveBytes),
+                ContentArea.GATEWAY_SETTINGS,
+                new ArchiveStore(state.resolve("gateways"), reserveBytes));
+        return new ContentStore(state, new NodeContent(stores, InstantSource.system()));
     }
 
     private void write(String name, String text, String mode) throws IOException {

@@ -142,10 +142,10 @@ class RolesTest {
                         GatewayUsers.CALL,
                         LegacyCourses.CALL,
                         LegacyApps.CHANGES_CALL,
-                        PublishingCalls.PIECE,
+                        RemoteContent.ARCHIVES,
                         PublishingCalls.HOLD,
                         // This call serves apps and the settings for agents, but not the settings for gateways.
-                        FullProtocol.PROTOCOL.find("/v1/revisions/shared").orElseThrow(),
+                        RemoteContent.REVISIONS,
                         LegacyHomes.CALL,
                         HomeCalls.LOCATIONS,
                         HomeCalls.OPEN,

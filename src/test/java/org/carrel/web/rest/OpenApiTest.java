@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +51,7 @@ import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.SigningClient;
+import org.carrel.support.TarGz;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -234,7 +237,7 @@ class OpenApiTest {
                     .json(ScheduleFixture.DAILY);
         if (route.id().equals("uploadFolder"))
             return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
-                    .body("application/gzip", "data");
+                    .body("application/gzip", archive());
         if (Set.of("buildEnvironment", "removeEnvironment").contains(route.id()))
             return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .body("text/plain", "numpy");
@@ -317,5 +320,13 @@ class OpenApiTest {
 
     private static String password() {
         return "Basic " + Base64.getEncoder().encodeToString("ada:pw-ada".getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static byte[] archive() {
+        try {
+            return new TarGz().file("data", "").bytes();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 }

@@ -42,6 +42,8 @@ import org.carrel.cluster.JoinTokens;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.WrittenFiles;
+import org.carrel.cluster.content.ArchiveLimit;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.app.AppId;
@@ -112,7 +114,6 @@ import org.carrel.session.placement.GrantStore;
 import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAccountFiles;
 import org.carrel.support.FakeAgent;
-import org.carrel.support.FakeArchives;
 import org.carrel.support.FakeNode;
 import org.carrel.support.FakeNotices;
 import org.carrel.support.FakePackageBuilder;
@@ -121,6 +122,7 @@ import org.carrel.support.FakePublishing;
 import org.carrel.support.RegisteredUsers;
 import org.carrel.support.SampleUsage;
 import org.carrel.support.Stores;
+import org.carrel.support.TestContent;
 import org.carrel.support.TestRequest;
 
 /// The REST API on an in-memory node, with simple fakes of the authentication services.
@@ -167,7 +169,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     volatile Set<String> invitedRoles = Set.of();
     volatile JoinTokens.Invited invited = new JoinTokens.Invited.Impossible("no cluster");
 
-    public final FakeArchives archives = new FakeArchives();
+    public final SharedContent archives = TestContent.temporary();
     public final ReplicatedMap<FolderContent> folderContents = Stores.map(FolderContent.TYPE);
     public final FakePackageBuilder packageBuilder = new FakePackageBuilder();
     public final ReplicatedMap<EnvironmentRecord> environments = Stores.map(EnvironmentRecord.TYPE);
@@ -266,6 +268,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                                         Optional.empty())),
                         folderContents,
                         archives,
+                        new ArchiveLimit(1000),
                         folder -> Set.of("data", "lab").contains(folder.name()),
                         audited::add,
                         () -> FakeAgent.NOW)

@@ -18,12 +18,12 @@ import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.service.PublishRefusal;
-import org.carrel.feature.publishing.service.ReleaseFetcher;
+import org.carrel.feature.publishing.service.ReleaseInstaller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Streams the files of static content, documents and pins from their release, without a session.
-public record StaticContent(ReleaseFetcher fetcher, CurrentRelease current) implements ContentFiles {
+public record StaticContent(ReleaseInstaller installer, CurrentRelease current) implements ContentFiles {
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30);
     /// Matches what `pages.pl` hides in sessions too. This includes absolute paths and `..`.
     private static final Pattern HIDDEN = Pattern.compile("(^|/)[./]|^(manifest\\.json|carrel\\.yaml)/?\\z");
@@ -52,7 +52,7 @@ public record StaticContent(ReleaseFetcher fetcher, CurrentRelease current) impl
 
     private Optional<Path> unpacked(Release release) throws InterruptedException {
         try {
-            return fetcher.awaitTree(release.files(), FETCH_TIMEOUT);
+            return installer.awaitTree(release.files(), FETCH_TIMEOUT);
         } catch (IOException failed) {
             log.warn("could not fetch published files cause=\"{}\"", failed.getMessage());
             return Optional.empty();

@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.carrel.base.Threads;
-import org.carrel.base.archive.ArchiveStore;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -27,8 +27,8 @@ import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.service.PublishPeers;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.PublishedAppStore;
-import org.carrel.feature.publishing.service.ReleaseFetcher;
 import org.carrel.feature.publishing.service.ReleaseFiles;
+import org.carrel.feature.publishing.service.ReleaseInstaller;
 import org.carrel.feature.publishing.service.Renderer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,9 +61,9 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
             Path journal,
             Renderer renderer,
             PublishedAppStore apps,
-            ArchiveStore archives,
+            SharedContent archives,
             ReleaseFiles files,
-            ReleaseFetcher fetcher,
+            ReleaseInstaller installer,
             PublishPeers others,
             InstantSource time) {}
 

@@ -2,9 +2,6 @@ package org.carrel.feature.publishing.outputs;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,9 +12,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.carrel.base.Loop;
-import org.carrel.base.archive.ArchiveStore;
+import org.carrel.cluster.content.ContentUser;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
+import org.carrel.domain.content.RetryPace;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Output;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -35,40 +33,23 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps the outputs and logs of the recorded runs on this node, and points each version's sessions at its newest
 /// output. While an output cannot be downloaded, the node serves the one before it.
-public final class OutputFiles implements AutoCloseable {
-    private static final Duration LOOP_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
-    private static final Duration MAX_RETRY_INTERVAL = Duration.ofMinutes(10);
+public final class OutputFiles implements ContentUser {
     private static final Logger log = LoggerFactory.getLogger(OutputFiles.class);
 
     private final Parts parts;
-    private final Loop loop = Loop.onDemand("run-outputs", LOOP_INTERVAL, this::update);
     /// The archives of each app's runs, by GUID.
     private final Map<String, Set<Digest>> needed = new ConcurrentHashMap<>();
     private final Set<Digest> dropped = ConcurrentHashMap.newKeySet();
-    /// When to update each app whose files are incomplete, by GUID.
-    private final Map<String, Instant> due = new ConcurrentHashMap<>();
-
-    private final Map<Digest, Missing> missing = new ConcurrentHashMap<>();
-
-    /// An archive that could not be downloaded. Each delay is as long as the archive has been missing, so it doubles.
-    private record Missing(Instant since, Instant lastAttempt) {
-        Instant nextAttempt() {
-            return lastAttempt.plusSeconds(Math.clamp(
-                    Duration.between(since, lastAttempt).toSeconds(),
-                    RETRY_INTERVAL.toSeconds(),
-                    MAX_RETRY_INTERVAL.toSeconds()));
-        }
-    }
+    /// The GUIDs of the apps whose files are incomplete.
+    private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
     public record Parts(
             PublishedAppStore apps,
             RunStore runs,
-            ArchiveStore archives,
+            SharedContent archives,
             ReleaseFiles files,
             Renderer renderer,
-            PublishPeers others,
-            InstantSource time) {}
+            PublishPeers others) {}
 
     public OutputFiles(Parts parts) {
         this.parts = parts;
@@ -76,11 +57,33 @@ public final class OutputFiles implements AutoCloseable {
 
     /// Call this method once the other nodes can be reached.
     public void start() {
-        parts.archives()
-                .retain(archive -> needed.entrySet().stream()
-                        .anyMatch(it -> it.getValue().contains(archive)
-                                && parts.apps().find(it.getKey()).isPresent()));
-        parts.runs().records().subscribe(this::changed);
+        Runnable refresh = parts.archives().add("run-outputs", RetryPace.SLOWING, this);
+        parts.runs().records().subscribe((guid, history) -> {
+            changed(guid, history);
+            refresh.run();
+        });
+        // The runs can arrive before the app's record.
+        parts.apps().subscribe(refresh);
+    }
+
+    @Override
+    public List<Digest> needed() {
+        return archivesOf(needed.keySet());
+    }
+
+    @Override
+    public List<Digest> wanted() {
+        return parts.others().hasLocalEngine() ? List.of() : archivesOf(pending);
+    }
+
+    private List<Digest> archivesOf(Set<String> guids) {
+        return guids.stream()
+                .filter(guid -> parts.apps()
+                        .findIncludingDeleted(guid)
+                        .filter(PublishedApp::deleted)
+                        .isEmpty())
+                .flatMap(guid -> needed.getOrDefault(guid, Set.of()).stream())
+                .toList();
     }
 
     /// Returns the outputs of the app's kept versions, newest first, without blocking.
@@ -106,7 +109,7 @@ public final class OutputFiles implements AutoCloseable {
         if (parts.others().hasLocalEngine()) {
             Optional<Digest> wanted =
                     parts.runs().of(app.guid()).latestOutput(version.id()).flatMap(Run::output);
-            if (wanted.isPresent()) fetchIfDue(wanted.get());
+            if (wanted.isPresent()) parts.archives().fetchIfDue(wanted.get(), RetryPace.SLOWING);
         }
         Release built = version.release().orElseThrow();
         Optional<Digest> output = newestStored(app, version);
@@ -118,8 +121,11 @@ public final class OutputFiles implements AutoCloseable {
 
     /// Returns the directory with the output's files, which are downloaded first if necessary.
     Path directory(Output output) throws PublishRefusal, IOException, InterruptedException {
-        if (!fetch(output.files()))
+        try {
+            parts.archives().fetch(output.files());
+        } catch (IOException _) {
             throw new PublishRefusal(503, "no reachable server has this output; try again later");
+        }
         return parts.files().tree(output.files());
     }
 
@@ -140,46 +146,44 @@ public final class OutputFiles implements AutoCloseable {
         before.stream().filter(it -> !archives.contains(it)).forEach(dropped::add);
         // This makes `ObsoleteAppSessions` check the sessions.
         if (!before.equals(archives)) parts.apps().signalChange();
-        due.put(guid, Instant.MIN);
-        loop.request();
+        pending.add(guid);
     }
 
-    private boolean update() throws IOException, InterruptedException {
+    @Override
+    public boolean install() throws IOException {
         // Without this, a frequent schedule would fill the disk while its outputs wait for the cleanup's minimum age.
         for (Digest archive : dropped) {
             dropped.remove(archive);
-            missing.remove(archive);
             parts.files().expire(archive);
         }
-        for (Map.Entry<String, Instant> app : due.entrySet()) {
-            if (app.getValue().isAfter(parts.time().instant())) continue;
-            due.remove(app.getKey());
-            if (!update(app.getKey()))
-                due.putIfAbsent(app.getKey(), parts.time().instant().plus(RETRY_INTERVAL));
+        boolean isInstalled = true;
+        for (String guid : List.copyOf(pending)) {
+            Optional<PublishedApp> app = parts.apps().findIncludingDeleted(guid);
+            if (app.isPresent()) isInstalled &= install(app.get());
         }
-        return !due.isEmpty();
+        return isInstalled;
     }
 
-    /// @return whether the app's files are complete
-    private boolean update(String guid) throws InterruptedException {
-        // The runs can arrive before the app's record.
-        Optional<PublishedApp> app = parts.apps().findIncludingDeleted(guid);
-        if (app.isEmpty()) return false;
-        if (app.get().deleted() || parts.others().hasLocalEngine()) return true;
+    private boolean install(PublishedApp app) {
+        pending.remove(app.guid());
+        if (app.deleted() || parts.others().hasLocalEngine()) return true;
+        if (!isComplete(app)) pending.add(app.guid());
         try {
-            // The newest output is normally here already, and must not wait for other downloads.
-            link(app.get());
-            boolean isComplete = parts.runs().of(guid).runs().stream()
-                    .limit(1)
-                    .allMatch(run ->
-                            run.output().isEmpty() || outputOf(app.get(), run).isPresent());
-            for (Digest archive : needed.getOrDefault(guid, Set.of())) isComplete &= fetchIfDue(archive);
-            link(app.get());
-            return isComplete;
+            link(app);
+            return true;
         } catch (IOException failed) {
-            log.warn("could not unpack an output app={} cause=\"{}\"", app.get().app(), failed.getMessage());
+            log.warn("could not unpack an output app={} cause=\"{}\"", app.app(), failed.getMessage());
+            pending.add(app.guid());
             return false;
         }
+    }
+
+    private boolean isComplete(PublishedApp app) {
+        return needed.getOrDefault(app.guid(), Set.of()).stream().allMatch(parts.archives()::has)
+                && parts.runs().of(app.guid()).runs().stream()
+                        .limit(1)
+                        .allMatch(run ->
+                                run.output().isEmpty() || outputOf(app, run).isPresent());
     }
 
     private void link(PublishedApp app) throws IOException {
@@ -191,28 +195,5 @@ public final class OutputFiles implements AutoCloseable {
             Optional<Digest> output = newestStored(app, version);
             if (output.isPresent()) parts.files().linkOutput(app.guid(), version, output.get());
         }
-    }
-
-    private boolean fetchIfDue(Digest archive) throws InterruptedException {
-        Missing known = missing.get(archive);
-        return (known == null || !parts.time().instant().isBefore(known.nextAttempt())) && fetch(archive);
-    }
-
-    private boolean fetch(Digest archive) throws InterruptedException {
-        try {
-            parts.others().fetch(archive, parts.archives());
-            missing.remove(archive);
-            return true;
-        } catch (IOException failed) {
-            Instant now = parts.time().instant();
-            missing.compute(archive, (_, known) -> new Missing(known == null ? now : known.since(), now));
-            log.debug("could not fetch the files of a run cause=\"{}\"", failed.getMessage());
-            return false;
-        }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -105,8 +105,8 @@ final class RunProcess {
     /// Downloads and unpacks the inputs, so that starting the process is quick.
     void prepare() throws PublishRefusal, IOException, InterruptedException {
         Release release = pending.version().release().orElseThrow();
-        parts.others().fetch(context.bundle(), parts.archives());
-        while (!parts.fetcher().awaitDownload(release, DOWNLOAD_WAIT)) requireWanted();
+        parts.archives().fetch(context.bundle());
+        while (!parts.installer().awaitDownload(release, DOWNLOAD_WAIT)) requireWanted();
         parts.files().tree(context.bundle());
         for (InstalledPackage one : parts.files().packages(release))
             if (one.archive().isPresent()) parts.files().tree(one.archive().get());

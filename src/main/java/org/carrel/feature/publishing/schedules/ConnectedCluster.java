@@ -2,16 +2,17 @@ package org.carrel.feature.publishing.schedules;
 
 import java.io.IOException;
 import java.util.List;
-import org.carrel.base.archive.ArchiveStore;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.claim.Gateways;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunResult;
+import org.carrel.feature.publishing.service.BuildLog;
 import org.carrel.feature.publishing.service.BuildNodes;
 
 /// Implements [RunCluster] with this node's connections to its peers.
-record ConnectedCluster(Gateways membership, Nodes nodes, BuildNodes buildNodes, ArchiveStore archives)
+record ConnectedCluster(Gateways membership, Nodes nodes, BuildNodes buildNodes, SharedContent archives)
         implements RunCluster {
     @Override
     public NodeName local() {
@@ -40,6 +41,6 @@ record ConnectedCluster(Gateways membership, Nodes nodes, BuildNodes buildNodes,
 
     @Override
     public List<String> readLog(RunResult result) throws InterruptedException {
-        return buildNodes.others().readLog(result.log(), archives);
+        return BuildLog.read(result.log(), archives);
     }
 }

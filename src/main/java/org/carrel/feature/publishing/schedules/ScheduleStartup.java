@@ -2,7 +2,7 @@ package org.carrel.feature.publishing.schedules;
 
 import java.io.IOException;
 import java.time.InstantSource;
-import org.carrel.base.archive.ArchiveStore;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunListener;
@@ -31,7 +31,7 @@ public final class ScheduleStartup {
                 InstantSource.system());
     }
 
-    public void start(RunningNode running, Publishing publishing, BuildNodes builders, ArchiveStore archives) {
+    public void start(RunningNode running, Publishing publishing, BuildNodes builders, SharedContent archives) {
         RunCluster cluster =
                 new ConnectedCluster(running.cluster().gateways(), running.cluster().nodes, builders, archives);
         running.web().addRoutes(new ScheduleResources(publishing, schedules, cluster).routes());

@@ -1,13 +1,12 @@
 package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.carrel.base.archive.ArchiveStore;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
@@ -27,17 +26,16 @@ public final class AppDetailsStore {
     private static final Logger log = LoggerFactory.getLogger(AppDetailsStore.class);
 
     private final PerAppRecords<AppDetails> records;
-    private final ArchiveStore archives;
+    private final SharedContent archives;
     /// The pictures that this process has seen and not yet deleted.
     private final Set<Digest> seenPictures = ConcurrentHashMap.newKeySet();
 
-    public AppDetailsStore(ReplicatedMap<AppDetails> map, PublishedAppStore apps, ArchiveStore archives) {
+    public AppDetailsStore(ReplicatedMap<AppDetails> map, PublishedAppStore apps, SharedContent archives) {
         records = apps.attach(map);
         this.archives = archives;
         map.subscribe((_, details) -> details.picture().value().ifPresent(it -> seenPictures.add(it.digest())));
         // The catalog and the download of archives follow the changes of the apps.
         map.subscribe((_, _) -> apps.signalChange());
-        archives.retain(digest -> pictures().contains(digest));
     }
 
     /// Returns the limit that the owners chose, or 0.
@@ -64,14 +62,14 @@ public final class AppDetailsStore {
         deleteUnusedPictures();
     }
 
-    /// Deletes the pictures that no app shows any longer. [ReleaseCleanup] would keep them for two days, in which
+    /// Deletes the pictures that no app shows any longer. The cleanup would keep them for two days, in which
     /// repeated uploads could fill the disk. It still deletes any picture that this method misses.
     synchronized void deleteUnusedPictures() {
         Set<Digest> unused = new HashSet<>(seenPictures);
         pictures().forEach(unused::remove);
         seenPictures.removeAll(unused);
         try {
-            for (Digest picture : unused) Files.deleteIfExists(archives.path(picture));
+            archives.discard(unused);
         } catch (IOException failed) {
             log.warn("could not delete an unused picture cause=\"{}\"", failed.getMessage());
         }

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.carrel.base.archive.ArchiveStore;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.app.SecretValue;
@@ -104,12 +105,22 @@ public final class BuildLog {
     }
 
     /// @return empty if the log could not be stored
-    public Optional<Digest> storeIn(ArchiveStore archives) {
+    public Optional<Digest> storeIn(SharedContent archives) {
         try {
             return Optional.of(archives.put(String.join("\n", all()).getBytes(StandardCharsets.UTF_8)));
         } catch (IOException full) {
             log.warn("could not save the build log cause=\"{}\"", full.toString());
             return Optional.empty();
+        }
+    }
+
+    /// Returns the lines of a stored log, which is downloaded first if necessary.
+    public static List<String> read(Optional<Digest> stored, SharedContent archives) throws InterruptedException {
+        if (stored.isEmpty()) return List.of();
+        try {
+            return Files.readString(archives.fetch(stored.get())).lines().toList();
+        } catch (IOException gone) {
+            return List.of("(The log is stored on a server that is not responding.)");
         }
     }
 }

@@ -16,8 +16,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.Threads;
-import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.NodeName;
@@ -47,7 +47,7 @@ public final class BuildRunner implements AutoCloseable {
 
     public record Parts(
             NodeName me,
-            ArchiveStore archives,
+            SharedContent archives,
             ReleaseFiles files,
             Toolchain toolchain,
             TrialStart trial,
@@ -193,7 +193,7 @@ public final class BuildRunner implements AutoCloseable {
                     503, "the build timed out while waiting for other builds to finish; publish again later");
 
         try {
-            parts.others().fetch(context.bundle(), parts.archives());
+            parts.archives().fetch(context.bundle());
             return work.run();
         } finally {
             permits.release();

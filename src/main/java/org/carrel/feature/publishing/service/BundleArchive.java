@@ -13,6 +13,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.carrel.base.archive.ArchiveRefusal;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.archive.TarArchive;
+import org.carrel.cluster.content.SharedContent;
 
 /// Reads the archive of a published app, and explains to the publisher why an archive is refused.
 final class BundleArchive {
@@ -62,10 +63,10 @@ final class BundleArchive {
     }
 
     static <T> ArchiveStore.Stored<T> store(
-            ArchiveStore archives, InputStream from, ArchiveStore.Check<T, PublishRefusal> check)
+            SharedContent archives, InputStream from, long maxBytes, ArchiveStore.Check<T, PublishRefusal> check)
             throws IOException, PublishRefusal {
         try {
-            return archives.put(from, check);
+            return archives.put(from, maxBytes, check);
         } catch (ArchiveRefusal refused) {
             throw explain(refused);
         }

@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.carrel.base.RandomBytes;
-import org.carrel.base.archive.ArchiveStore;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -47,7 +47,7 @@ public final class Deployments implements AutoCloseable {
             NodeName me,
             boolean builds,
             SynchronousAppStore shared,
-            ArchiveStore archives,
+            SharedContent archives,
             PublishingRules rules,
             InstantSource time) {}
 
@@ -128,7 +128,7 @@ public final class Deployments implements AutoCloseable {
         if (!now.runs()) {
             // The client's next request can go to any gateway, so wait until the other gateways have the result.
             if (isClient) parts.shared().store().awaitReplication();
-            List<String> all = others().readLog(now.outcome().log(), parts.archives());
+            List<String> all = BuildLog.read(now.outcome().log(), parts.archives());
             String last = summaryLine(known, now);
             lines = Stream.concat(all.stream().skip(first), first > all.size() ? Stream.empty() : Stream.of(last))
                     .toList();

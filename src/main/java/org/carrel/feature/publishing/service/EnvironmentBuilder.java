@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.base.RandomBytes;
-import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.file.PrivateDirectory;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
@@ -35,18 +35,24 @@ public final class EnvironmentBuilder implements PackageBuilder {
     private static final String USED_BY = "used-by-";
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private final Parts parts;
+    private final EnvironmentReleases retained;
     /// @param builds whether this node runs sessions, and can therefore build
     public record Parts(
             boolean builds,
-            ArchiveStore archives,
+            SharedContent archives,
             ReleaseFiles files,
-            ReleaseFetcher fetcher,
+            ReleaseInstaller installer,
             PublishPeers others,
             PublishingRules rules,
             InstantSource time) {}
 
     public EnvironmentBuilder(Parts parts) {
         this.parts = parts;
+        retained = new EnvironmentReleases(parts);
+    }
+
+    public EnvironmentReleases retained() {
+        return retained;
     }
 
     @Override
@@ -102,21 +108,20 @@ public final class EnvironmentBuilder implements PackageBuilder {
 
     @Override
     public List<String> log(Result result) throws InterruptedException {
-        return parts.others().readLog(result.log().map(Digest::new), parts.archives());
+        return BuildLog.read(result.log().map(Digest::new), parts.archives());
     }
 
     @Override
     public void retain(Set<Result> results) {
-        parts.fetcher()
-                .retain(new ReleaseFetcher.Retained(
-                        results.stream()
-                                .flatMap(it -> it.packages().stream())
-                                .map(EnvironmentBuilder::release)
-                                .collect(Collectors.toSet()),
-                        results.stream()
-                                .flatMap(it -> it.log().stream())
-                                .map(Digest::new)
-                                .collect(Collectors.toSet())));
+        retained.retain(
+                results.stream()
+                        .flatMap(it -> it.packages().stream())
+                        .map(EnvironmentBuilder::release)
+                        .collect(Collectors.toSet()),
+                results.stream()
+                        .flatMap(it -> it.log().stream())
+                        .map(Digest::new)
+                        .collect(Collectors.toSet()));
     }
 
     @Override
@@ -126,14 +131,14 @@ public final class EnvironmentBuilder implements PackageBuilder {
 
     @Override
     public Optional<String> problem(BuiltPackages packages) {
-        return parts.fetcher().problem(release(packages));
+        return parts.installer().problem(release(packages));
     }
 
     @Override
     public boolean awaitDirectory(Path directory, AppId app, Duration wait) throws IOException, InterruptedException {
-        for (Release release : parts.fetcher().retained().releases())
+        for (Release release : retained.releases())
             if (parts.files().directory(release).equals(directory)
-                    && !parts.fetcher().awaitRunnable(release, wait)) return false;
+                    && !parts.installer().awaitRunnable(release, wait)) return false;
         if (!PrivateDirectory.list(parts.files().releases()).contains(directory))
             throw new IOException("the app's environment has changed; start the session again");
         Path marker = Files.write(directory.resolve(USED_BY + app), new byte[0]);

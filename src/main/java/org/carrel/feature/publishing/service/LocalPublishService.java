@@ -3,15 +3,12 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.base.archive.ArchiveStore;
-import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 
 /// This node's publishing service, which handles both local and remote calls.
-public record LocalPublishService(ArchiveStore archives, ReleaseFetcher keeper, BuildRunner builds)
-        implements PublishService {
+public record LocalPublishService(ReleaseInstaller installer, BuildRunner builds) implements PublishService {
 
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws InterruptedException {
@@ -29,12 +26,7 @@ public record LocalPublishService(ArchiveStore archives, ReleaseFetcher keeper, 
     }
 
     @Override
-    public Optional<byte[]> piece(Digest archive, long offset) throws IOException {
-        return archives.piece(archive, offset);
-    }
-
-    @Override
     public boolean fetchRelease(Release release) throws IOException, InterruptedException {
-        return keeper.awaitDownload(release, MAX_WAIT);
+        return installer.awaitDownload(release, MAX_WAIT);
     }
 }

@@ -14,9 +14,7 @@ import org.carrel.session.Sessions;
 /// Also stops the sessions of visitors when an app is no longer public, and those that show an obsolete output.
 /// @param views the views that contain only this node's sessions
 /// @param sessions the operations on this node's sessions
-public record ObsoleteAppSessions(PublishedCatalog catalog, Views views, Sessions sessions)
-        implements ReleaseFetcher.Task {
-    @Override
+public record ObsoleteAppSessions(PublishedCatalog catalog, Views views, Sessions sessions) {
     public void run() throws InterruptedException {
         for (Session session : views.current().sessions().values()) {
             if (!session.state().isLive()) continue;

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.base.archive.ArchiveStore;
 import org.carrel.domain.Digest;
 import org.carrel.domain.Require;
 import org.carrel.feature.publishing.api.Language;
@@ -15,8 +14,6 @@ import org.carrel.feature.publishing.model.Release;
 /// One node's operations for building and distributing published apps, called locally or over a peer connection. Every
 /// method may block.
 public interface PublishService {
-    /// The maximum number of archive bytes that one call to `piece` returns.
-    int MAX_PIECE_BYTES = ArchiveStore.MAX_PIECE_BYTES;
     /// The maximum time that a call waits for a build's progress or for a release.
     Duration MAX_WAIT = Duration.ofSeconds(5);
 
@@ -41,10 +38,6 @@ public interface PublishService {
     /// @param first the first log line to return, starting at 0
     /// @return the build's status, or empty if the node has restarted and no longer knows the build
     Optional<BuildStatus> status(String deployment, int first, Duration wait) throws IOException, InterruptedException;
-
-    /// Returns up to `MAX_PIECE_BYTES` of an archive, starting at `offset`. At the end of the archive, the array
-    /// has length zero. If the node lacks the archive, the `Optional` is empty.
-    Optional<byte[]> piece(Digest archive, long offset) throws IOException, InterruptedException;
 
     /// Makes the node download a release from the other nodes, and waits briefly for the download.
     /// @return whether the node has the complete release

@@ -57,6 +57,7 @@ public final class PublishedAppStore implements AlertSource {
     private final AccountNames names;
     private final List<PerAppRecords<?>> attached = new CopyOnWriteArrayList<>();
     private final List<UnaryOperator<PublishedApp>> adjustments = new CopyOnWriteArrayList<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     /// Each app's previous variables by GUID, used to detect when a secret is replaced or removed.
     private final Map<String, Variables> lastVariables = new ConcurrentHashMap<>();
     /// Whether the store's file may still contain secrets that were replaced. Initially true, because an earlier
@@ -106,10 +107,17 @@ public final class PublishedAppStore implements AlertSource {
         signalChange();
     }
 
-    /// Ends the waits in `awaitAfter`.
+    /// @param listener runs now, and after every change to an app or to its details. It must be quick
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+        listener.run();
+    }
+
+    /// Ends the waits in `awaitAfter`, and calls the listeners.
     public synchronized void signalChange() {
         position++;
         notifyAll();
+        listeners.forEach(Runnable::run);
     }
 
     /// Returns a counter that increases whenever an app's record changes.
@@ -227,10 +235,12 @@ public final class PublishedAppStore implements AlertSource {
 
     /// Removes the attached records of deleted apps, saves the resolution of address conflicts, and purges replaced
     /// secrets from the store's file. Call this method after a record changes, even on another node.
-    public void tidy(boolean isGateway) throws IOException {
+    /// @return false if the secrets could not be purged yet
+    public boolean tidy(boolean isGateway) throws IOException {
         attached.forEach(PerAppRecords::removeOrphans);
         if (isGateway) saveResolvedConflicts();
         if (hasOldSecrets.getAndSet(false) && !records.compact()) hasOldSecrets.set(true);
+        return !hasOldSecrets.get();
     }
 
     /// Saves the new address of each app that lost an address conflict. Otherwise, the losing app would return to

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.session.End;
@@ -51,7 +52,7 @@ public record PublishedApps(
         PublishedCatalog catalog,
         PublicApps publicApps,
         Pins pins,
-        ArchiveStore archives,
+        SharedContent archives,
         Toolchain toolchain,
         Deployments deployments,
         Sessions sessions,
@@ -320,7 +321,8 @@ public record PublishedApps(
     public AppVersion upload(Actor actor, String app, InputStream bundle)
             throws PublishRefusal, IOException, InterruptedException {
         PublishedApp found = findOwned(actor, app);
-        ArchiveStore.Stored<Requirements> stored = BundleArchive.store(archives, bundle, this::inspect);
+        ArchiveStore.Stored<Requirements> stored =
+                BundleArchive.store(archives, bundle, maxBundleBytes(), this::inspect);
         int id = newId();
         UserId user = actor.who().person();
         AccountId uploader = store().accounts().idOf(user);

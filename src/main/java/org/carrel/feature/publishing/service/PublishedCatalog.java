@@ -80,7 +80,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
             PublishedAppStore store,
             AppDetailsStore details,
             ReleaseFiles files,
-            ReleaseFetcher keeper,
+            ReleaseInstaller installer,
             Toolchain toolchain,
             PublishingRules rules,
             Function<Owner, Set<String>> groups,
@@ -345,7 +345,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     }
 
     private Entry localEntry(PublishedApp app, Release release) {
-        return new Entry(app(app, release), parts.keeper().problem(release));
+        return new Entry(app(app, release), parts.installer().problem(release));
     }
 
     private Optional<Entry> withProblem(SessionKey key, String reason) {
@@ -379,7 +379,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
                 .filter(it -> it.name().equals(published.release()))
                 .findFirst()
                 .orElseThrow(() -> new IOException("this version of the app was deleted"));
-        return parts.keeper().awaitRunnable(release, wait);
+        return parts.installer().awaitRunnable(release, wait);
     }
 
     @Override

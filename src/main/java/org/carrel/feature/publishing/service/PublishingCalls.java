@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.trust.Peer;
-import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.legacy.LegacyApp;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -18,7 +17,7 @@ import org.carrel.peer.rpc.NodeCall;
 import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.peer.rpc.NodeServer;
 
-/// The calls between nodes that build published apps and transfer their files.
+/// The calls between nodes that build and distribute published apps.
 public final class PublishingCalls {
     /// The call with which earlier Carrel versions start a build. `START_BUILD` replaces it.
     public static final NodeCall<LegacyApp.Build, BuildResponse> BUILD = new NodeCall<>(
@@ -43,9 +42,6 @@ public final class PublishingCalls {
     public static final NodeCall<StatusRequest, MaybeStatus> STATUS = new NodeCall<>(
             "/v1/published/status", GATEWAYS, AGENTS, StatusRequest.class, MaybeStatus.class, PublishingCalls::status);
 
-    public static final NodeCall<ArchiveRequest, MaybePiece> PIECE = new NodeCall<>(
-            "/v1/published/piece", ANY, ANY, ArchiveRequest.class, MaybePiece.class, PublishingCalls::piece);
-
     public static final NodeCall<Release, HoldResponse> HOLD =
             new NodeCall<>("/v1/published/hold", AGENTS, ANY, Release.class, HoldResponse.class, PublishingCalls::hold);
 
@@ -59,18 +55,12 @@ public final class PublishingCalls {
 
     public record MaybeStatus(Optional<PublishService.BuildStatus> status) {}
 
-    @RequiredFields
-    public record ArchiveRequest(Digest archive, long offset) {}
-
-    /// @param bytes a piece of the archive, encoded as Base64 in JSON
-    public record MaybePiece(Optional<byte[]> bytes) {}
-
     public record HoldResponse(boolean whole) {}
 
     private PublishingCalls() {}
 
     public static void addTo(NodeProtocol protocol) {
-        protocol.add(BUILD, START_BUILD, BUILD_ENVIRONMENT, STATUS, PIECE, HOLD);
+        protocol.add(BUILD, START_BUILD, BUILD_ENVIRONMENT, STATUS, HOLD);
         protocol.addClient(PublishService.class, "published apps", RemotePublishing::new);
     }
 
@@ -92,11 +82,6 @@ public final class PublishingCalls {
         Duration wait = Duration.ofMillis(Math.clamp(request.waitMillis(), 0, PublishService.MAX_WAIT.toMillis()));
         return new MaybeStatus(
                 server.api(PublishService.class).status(request.deployment(), Math.max(0, request.first()), wait));
-    }
-
-    private static MaybePiece piece(NodeServer server, Peer peer, ArchiveRequest request)
-            throws IOException, InterruptedException {
-        return new MaybePiece(server.api(PublishService.class).piece(request.archive(), request.offset()));
     }
 
     private static HoldResponse hold(NodeServer server, Peer peer, Release request)

@@ -4,78 +4,78 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.file.PrivateDirectory;
+import org.carrel.cluster.content.ContentArea;
+import org.carrel.cluster.content.ContentUser;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
-import org.carrel.feature.publishing.model.AppVersion;
-import org.carrel.feature.publishing.model.Deployment;
-import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 
-/// Deletes the files of published apps once no stored version and no session needs them. Recent files are kept, because
-/// they may belong to a build or an upload that is still running.
+/// Deletes unpacked files and cached packages once no stored version and no session needs them. Recent files are kept,
+/// because they may belong to a build that is still running.
 /// @param used the app directories that this node's sessions use
 public record ReleaseCleanup(
-        PublishedAppStore store,
-        ArchiveStore archives,
+        PublishedReleases apps,
+        EnvironmentReleases environments,
+        SharedContent archives,
         ReleaseFiles files,
-        Supplier<Set<Path>> used,
-        InstantSource time) {
+        ReleaseInstaller installer,
+        Supplier<Set<Path>> used)
+        implements ContentUser {
 
     /// The age that an unused file must reach before it is deleted. No build takes this long.
-    static final Duration MIN_AGE = Duration.ofDays(2);
+    static final Duration MIN_AGE = ContentArea.ARCHIVES.minAge();
     /// How long a cached package is kept after its last use. A publisher who fixes a failed deployment within this
     /// time need not compile the packages again.
     static final Duration CACHE_RETENTION = Duration.ofDays(30);
 
-    void run(ReleaseFetcher.Retained environments) throws IOException {
-        Set<Digest> needed = new HashSet<>(environments.logs());
-        Set<Path> releases =
-                used.get().stream().map(app -> app.resolveSibling("")).collect(Collectors.toCollection(HashSet::new));
-        for (Release release : environments.releases()) {
-            needed.addAll(archivesOf(release));
-            releases.add(files.directory(release));
-        }
-        for (PublishedApp app : store.all()) {
-            for (Deployment deployment : app.history().deployments())
-                deployment.outcome().log().ifPresent(needed::add);
-            for (AppVersion version : app.history().versions()) {
-                needed.add(version.bundle());
-                if (version.release().isEmpty()) continue;
-                needed.addAll(archivesOf(version.release().get()));
-                releases.add(files.app(version.release().get()).resolveSibling(""));
-            }
-        }
-        for (Path entry : PrivateDirectory.list(files.cache())) {
-            Optional<Digest> archive = ReleaseFiles.readCacheEntry(entry);
-            if (archive.filter(needed::contains).isEmpty() && isOlder(entry, CACHE_RETENTION)) Files.delete(entry);
-            else archive.ifPresent(needed::add);
-        }
-        for (Path release : PrivateDirectory.list(files.releases()))
-            if (!releases.contains(release) && isOlder(release, MIN_AGE)) files.discard(release);
-            else needed.addAll(linkedFrom(release));
-        for (Path tree : PrivateDirectory.list(files.trees()))
-            if (!needed.contains(digestOf(tree)) && !archives.isRetained(digestOf(tree)) && isOlder(tree, MIN_AGE))
-                files.discard(tree);
-        for (Path link : PrivateDirectory.list(files.outputs())) if (Files.notExists(link)) Files.deleteIfExists(link);
-        for (Digest archive : archives.all())
-            if (!needed.contains(archive) && !archives.isRetained(archive) && isOlder(archives.path(archive), MIN_AGE))
-                Files.delete(archives.path(archive));
+    /// Returns the archives of the cached packages and the unpacked releases.
+    @Override
+    public Set<Digest> needed() throws IOException {
+        Set<Digest> needed = new HashSet<>();
+        for (Path entry : PrivateDirectory.list(files.cache()))
+            ReleaseFiles.readCacheEntry(entry).ifPresent(needed::add);
+        for (Path release : PrivateDirectory.list(files.releases())) needed.addAll(linkedFrom(release));
+        return needed;
     }
 
-    private List<Digest> archivesOf(Release release) throws IOException {
-        List<Digest> all = new ArrayList<>(List.of(release.files(), release.packages()));
-        if (archives.has(release.packages()))
-            files.packages(release).forEach(one -> one.archive().ifPresent(all::add));
-        return all;
+    @Override
+    public List<Digest> wanted() {
+        return List.of();
+    }
+
+    @Override
+    public void cleanUp(Instant now) throws IOException {
+        try {
+            deleteReleases(now);
+            Set<Digest> needed = archives.needed();
+            for (Path tree : PrivateDirectory.list(files.trees()))
+                if (!needed.contains(digestOf(tree)) && isOlder(tree, now.minus(MIN_AGE))) files.discard(tree);
+            for (Path link : PrivateDirectory.list(files.outputs()))
+                if (Files.notExists(link)) Files.deleteIfExists(link);
+        } finally {
+            installer.forgetResults();
+        }
+    }
+
+    private void deleteReleases(Instant now) throws IOException {
+        List<Release> kept = new ArrayList<>(apps.releases());
+        kept.addAll(environments.releases());
+        Set<Path> directories = new HashSet<>();
+        kept.forEach(release -> directories.add(files.directory(release)));
+        used.get().forEach(app -> directories.add(app.resolveSibling("")));
+        for (Path release : PrivateDirectory.list(files.releases()))
+            if (!directories.contains(release) && isOlder(release, now.minus(MIN_AGE))) files.discard(release);
+        Set<Digest> packages = files.archivesOf(kept);
+        for (Path entry : PrivateDirectory.list(files.cache()))
+            if (ReleaseFiles.readCacheEntry(entry).filter(packages::contains).isEmpty()
+                    && isOlder(entry, now.minus(CACHE_RETENTION))) Files.delete(entry);
     }
 
     private static List<Digest> linkedFrom(Path release) throws IOException {
@@ -89,7 +89,7 @@ public record ReleaseCleanup(
         return new Digest(String.valueOf(tree.getFileName()));
     }
 
-    private boolean isOlder(Path path, Duration age) throws IOException {
-        return Files.getLastModifiedTime(path).toInstant().plus(age).isBefore(time.instant());
+    private static boolean isOlder(Path path, Instant limit) throws IOException {
+        return Files.getLastModifiedTime(path).toInstant().isBefore(limit);
     }
 }

@@ -10,6 +10,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +22,7 @@ import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.file.WriteFault;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.InstalledPackage;
@@ -40,13 +44,16 @@ import org.carrel.feature.publishing.model.Release;
 /// | `passing/` | temporary files from unpacking and from builds |
 public final class ReleaseFiles {
     private final Path directory;
-    private final ArchiveStore archives;
+    private final SharedContent archives;
+    private final long maxOutputBytes;
     private final InstantSource time;
 
     /// Opens the directory and deletes any temporary files that an earlier Carrel process left behind.
-    public ReleaseFiles(Path directory, ArchiveStore archives, InstantSource time) throws IOException {
+    public ReleaseFiles(Path directory, SharedContent archives, long maxOutputBytes, InstantSource time)
+            throws IOException {
         this.directory = directory;
         this.archives = archives;
+        this.maxOutputBytes = maxOutputBytes;
         this.time = time;
         PrivateDirectory.remove(directory.resolve("passing"));
     }
@@ -123,8 +130,9 @@ public final class ReleaseFiles {
         if (Files.exists(tree)) return tree;
         Path temporary = createTemporaryDirectory();
         try {
-            archives.requireFreeSpace(BundleArchive.check(archives.path(archive), PublishingRules.MAX_SIZE_BYTES)
-                    .bytes());
+            archives.local()
+                    .requireFreeSpace(BundleArchive.check(archives.path(archive), PublishingRules.MAX_SIZE_BYTES)
+                            .bytes());
             BundleArchive.unpack(archives.path(archive), temporary, PublishingRules.MAX_SIZE_BYTES);
             return put(temporary, tree);
         } catch (PublishRefusal refused) {
@@ -219,7 +227,8 @@ public final class ReleaseFiles {
     /// Validates the untrusted `tar.gz` archive in an output file, and stores it.
     public Digest storeOutput(Path outputFile) throws IOException, PublishRefusal {
         try (InputStream from = Files.newInputStream(outputFile)) {
-            return BundleArchive.store(archives, from, archive -> BundleArchive.check(archive, archives.maxBytes()))
+            return BundleArchive.store(
+                            archives, from, maxOutputBytes, archive -> BundleArchive.check(archive, maxOutputBytes))
                     .digest();
         } finally {
             discardOutput(outputFile);
@@ -264,5 +273,19 @@ public final class ReleaseFiles {
     public List<InstalledPackage> packages(Release release) throws IOException {
         return List.of(
                 Json.readResponse(Files.readAllBytes(archives.path(release.packages())), InstalledPackage[].class));
+    }
+
+    /// Returns the archives of a release. They include its packages once the package list is stored on this node.
+    List<Digest> archivesOf(Release release) throws IOException {
+        List<Digest> all = new ArrayList<>(List.of(release.packages(), release.files()));
+        if (archives.has(release.packages()))
+            packages(release).forEach(one -> one.archive().ifPresent(all::add));
+        return all;
+    }
+
+    Set<Digest> archivesOf(Collection<Release> releases) throws IOException {
+        Set<Digest> all = new HashSet<>();
+        for (Release release : releases) all.addAll(archivesOf(release));
+        return all;
     }
 }

@@ -3,7 +3,6 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.legacy.LegacyApp;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -15,8 +14,6 @@ import org.carrel.peer.transport.ErrorResponse;
 public record RemotePublishing(RemoteNode node) implements PublishService {
     /// The time allowed for a response, in addition to any waiting time that the call itself specifies.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /// The timeout for fetching one piece of an archive. It allows for a slow disk or network.
-    private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(30);
 
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws IOException, InterruptedException {
@@ -40,12 +37,6 @@ public record RemotePublishing(RemoteNode node) implements PublishService {
             throws IOException, InterruptedException {
         var request = new PublishingCalls.StatusRequest(deployment, first, wait.toMillis());
         return node.call(PublishingCalls.STATUS, request, wait.plus(TIMEOUT)).status();
-    }
-
-    @Override
-    public Optional<byte[]> piece(Digest archive, long offset) throws IOException, InterruptedException {
-        return node.call(PublishingCalls.PIECE, new PublishingCalls.ArchiveRequest(archive, offset), PIECE_TIMEOUT)
-                .bytes();
     }
 
     @Override

@@ -3,15 +3,13 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.carrel.base.archive.ArchiveStore;
-import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
 
 /// The publishing service of a node with an engine. Publishers' code must never run on such a node, because the node
 /// holds the engine's credentials and may be unable to isolate users. The node only passes uploads on to the builder.
-public record UploadOnlyPublishService(ArchiveStore archives) implements PublishService {
+public final class UploadOnlyPublishService implements PublishService {
     private static final String REFUSAL = "sessions run on an engine, but publishing needs a node without an engine";
 
     @Override
@@ -27,11 +25,6 @@ public record UploadOnlyPublishService(ArchiveStore archives) implements Publish
     @Override
     public Optional<BuildStatus> status(String deployment, int first, Duration wait) {
         return Optional.empty();
-    }
-
-    @Override
-    public Optional<byte[]> piece(Digest archive, long offset) throws IOException {
-        return archives.piece(archive, offset);
     }
 
     @Override

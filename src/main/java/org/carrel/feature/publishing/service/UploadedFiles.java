@@ -2,58 +2,61 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.carrel.base.Loop;
-import org.carrel.base.archive.ArchiveStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.carrel.cluster.content.ContentUser;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
+import org.carrel.domain.content.RetryPace;
 import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
 
-/// Copies the pictures and original bundles that owners uploaded to this node, so that they survive the loss of the
-/// gateway that received them. No session needs these files, so they do not hold up the [ReleaseFetcher].
-public final class UploadedFiles implements AutoCloseable {
-    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
-
-    private final PublishedAppStore apps;
-    private final AppDetailsStore details;
-    private final ArchiveStore archives;
-    private final PublishPeers others;
-    private final Loop loop = Loop.onDemand("published-uploads", RETRY_INTERVAL, this::fetchAll);
-
-    public UploadedFiles(PublishedAppStore apps, AppDetailsStore details, ArchiveStore archives, PublishPeers others) {
-        this.apps = apps;
-        this.details = details;
-        this.archives = archives;
-        this.others = others;
-    }
-
-    /// Downloads the missing files and deletes replaced pictures in the background.
-    public void synchronize() {
-        if (!apps.all().isEmpty()) loop.request();
+/// Keeps the pictures, original bundles and build logs of apps on this node, so that they survive the loss of the node
+/// that received them. No session needs these files, so they do not hold up the [PublishedReleases].
+public record UploadedFiles(
+        PublishedAppStore apps, AppDetailsStore details, SharedContent archives, PublishPeers others)
+        implements ContentUser {
+    public void start() {
+        apps.onChange(archives.add("published-uploads", RetryPace.SLOWING, this));
     }
 
     /// Returns a file, which is downloaded first if necessary.
     public Path get(Digest digest) throws PublishRefusal, InterruptedException {
         try {
-            others.fetch(digest, archives);
-            return archives.path(digest);
+            return archives.fetch(digest);
         } catch (IOException missing) {
             throw new PublishRefusal(503, missing.getMessage() + "; try again later");
         }
     }
 
-    /// Returns whether to try again soon. A missing bundle waits for the next call of [#synchronize], because earlier
-    /// versions of Carrel did not copy bundles, and the only copy may be gone for good.
-    private boolean fetchAll() throws InterruptedException {
+    @Override
+    public List<Digest> needed() {
+        return files((_, _) -> true);
+    }
+
+    @Override
+    public List<Digest> wanted() {
+        return others.hasLocalEngine() ? details.pictures() : files(UploadedFiles::needsCopy);
+    }
+
+    @Override
+    public boolean install() {
         details.deleteUnusedPictures();
-        boolean lacksPicture = false;
-        for (Digest picture : details.pictures()) lacksPicture |= !tryFetch(picture);
-        if (!others.hasLocalEngine())
-            for (PublishedApp app : apps.all())
-                for (AppVersion version : app.history().versions())
-                    if (needsCopy(version, app.history())) tryFetch(version.bundle());
-        return lacksPicture;
+        return true;
+    }
+
+    private List<Digest> files(BiPredicate<AppVersion, VersionHistory> includesBundle) {
+        List<Digest> files = new ArrayList<>(details.pictures());
+        for (PublishedApp app : apps.all()) {
+            for (AppVersion version : app.history().versions())
+                if (includesBundle.test(version, app.history())) files.add(version.bundle());
+            for (Deployment deployment : app.history().deployments())
+                deployment.outcome().log().ifPresent(files::add);
+        }
+        return files;
     }
 
     /// Most bundles become the files of their release, which is copied anyway. That is known only after the build.
@@ -62,19 +65,5 @@ public final class UploadedFiles implements AutoCloseable {
                 .map(release -> !release.files().equals(version.bundle()))
                 .orElseGet(() ->
                         history.deployments().stream().anyMatch(it -> it.version() == version.id() && !it.runs()));
-    }
-
-    private boolean tryFetch(Digest digest) throws InterruptedException {
-        try {
-            others.fetch(digest, archives);
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
-    }
-
-    @Override
-    public void close() {
-        loop.close();
     }
 }

@@ -9,9 +9,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.carrel.auth.identity.Accounts;
-import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.History;
+import org.carrel.cluster.content.ContentPeers;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.service.AppDetailsStore;
 import org.carrel.feature.publishing.service.PublishPeers;
@@ -26,6 +27,7 @@ import org.carrel.feature.publishing.web.PublishedMapper;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakePublishing;
 import org.carrel.support.Stores;
+import org.carrel.support.TestContent;
 import org.carrel.web.rest.Route;
 
 /// The routes for the picture, memory, visits and downloads of the app in [FakePublishing].
@@ -35,7 +37,7 @@ public final class DetailsFixture {
             .decode("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGMwaDgAAAJUAXHIMWMAAAAAAElFTkSuQmCC");
 
     /// All fixtures of a test run share the archives, because they store the same two files.
-    private static final ArchiveStore ARCHIVES = archives();
+    private static final SharedContent ARCHIVES = archives();
 
     private final PublishedAppStore apps = new PublishedAppStore(Stores.map(PublishedAppStore.TYPE), Accounts.BY_NAME);
     public final AppDetailsStore store = new AppDetailsStore(Stores.map(AppDetailsStore.TYPE), apps, ARCHIVES);
@@ -43,7 +45,7 @@ public final class DetailsFixture {
     public List<Route> routes(PublishedMapper mapper, History history, Audit audit) {
         Publishing publishing = mapper.publishing();
         InstantSource time = () -> FakeAgent.NOW;
-        UploadedFiles files = new UploadedFiles(apps, store, ARCHIVES, new PublishPeers());
+        UploadedFiles files = new UploadedFiles(apps, store, ARCHIVES, new PublishPeers(() -> ContentPeers.NONE));
         CallCounter calls = new CallCounter(apps.attach(Stores.map(DailyCalls.TYPE)), time);
         return Stream.of(
                         new UploadedFileResources(publishing, mapper, store, files, audit).routes(),
@@ -53,10 +55,10 @@ public final class DetailsFixture {
                 .toList();
     }
 
-    private static ArchiveStore archives() {
+    private static SharedContent archives() {
         try {
             Path directory = Files.createTempDirectory("carrel-archives");
-            ArchiveStore archives = new ArchiveStore(directory, 1 << 20, 0);
+            SharedContent archives = TestContent.in(directory);
             Path bundle = Files.writeString(archives.path(FakePublishing.DIGEST), "bundle");
             for (Path path : List.of(directory, bundle, archives.path(archives.put(PNG))))
                 path.toFile().deleteOnExit();

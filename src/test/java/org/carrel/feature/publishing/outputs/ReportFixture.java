@@ -17,11 +17,12 @@ import org.carrel.api.ApiProtocol;
 import org.carrel.auth.Signer;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.identity.UserStatuses;
-import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.json.Json;
 import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.MailQueue;
+import org.carrel.cluster.content.ContentPeers;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.Digest;
 import org.carrel.domain.user.UserId;
@@ -39,6 +40,7 @@ import org.carrel.support.MemoryDisk;
 import org.carrel.support.Stores;
 import org.carrel.support.TarGz;
 import org.carrel.support.TestClock;
+import org.carrel.support.TestContent;
 import org.carrel.support.TestRequest;
 import org.carrel.web.rest.RestApiFixture;
 import org.carrel.web.rest.Route;
@@ -55,15 +57,15 @@ public final class ReportFixture {
     public final List<Route> routes;
 
     /// The files that all instances share.
-    private record Disk(Signer signer, ArchiveStore archives, ReleaseFiles files, Digest output) {
+    private record Disk(Signer signer, SharedContent archives, ReleaseFiles files, Digest output) {
         static Disk create() {
             try {
                 Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "reports");
-                var archives = new ArchiveStore(directory.resolve("archives"), 1 << 20, 0);
+                var archives = TestContent.in(directory.resolve("archives"));
                 return new Disk(
                         Signer.open(directory.resolve("key")),
                         archives,
-                        new ReleaseFiles(directory.resolve("published"), archives, new TestClock()),
+                        new ReleaseFiles(directory.resolve("published"), archives, 1 << 20, new TestClock()),
                         archives.put(new TarGz().file("index.html", "high tide").bytes()));
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
@@ -106,8 +108,8 @@ public final class ReportFixture {
         runs.save(
                 GUID,
                 RUN.with(new RunResult(FakeAgent.NOW, Optional.empty(), Optional.of(DISK.output()), Optional.empty())));
-        var files = new OutputFiles(
-                new OutputFiles.Parts(apps, runs, DISK.archives(), DISK.files(), null, new PublishPeers(), clock));
+        var files = new OutputFiles(new OutputFiles.Parts(
+                apps, runs, DISK.archives(), DISK.files(), null, new PublishPeers(() -> ContentPeers.NONE)));
         return new Reports(apps, runs, files, false);
     }
 

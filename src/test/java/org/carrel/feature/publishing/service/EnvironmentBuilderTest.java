@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import org.carrel.base.http.RequestId;
 import org.carrel.domain.Digest;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.content.RetryPace;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.UserId;
@@ -99,21 +99,13 @@ class EnvironmentBuilderTest {
         PublishingFixture.Machine node = cluster.node(1);
         Digest needed = node.archives.put(new byte[] {1});
         node.archives.put(new byte[] {2});
-        new ArchiveSharing(node.archives, new PublishPeers()).retain(needed.value()::equals);
+        node.archives.add("other", RetryPace.STEADY, () -> List.of(needed));
         sweep(node, List.of());
-        assertThat(node.archives.all()).containsExactly(needed);
+        assertThat(node.archives.local().all()).containsExactly(needed);
     }
 
     private static void sweep(PublishingFixture.Machine node, Collection<Session> sessions) throws IOException {
-        InstantSource later =
-                InstantSource.offset(InstantSource.system(), ReleaseCleanup.CACHE_RETENTION.multipliedBy(2));
-        new ReleaseCleanup(
-                        node.appStore,
-                        node.archives,
-                        node.files,
-                        () -> node.environments.directoriesUsedBy(sessions),
-                        later)
-                .run(node.service.keeper().retained());
+        node.sweep(node.environments.directoriesUsedBy(sessions));
     }
 
     @Test

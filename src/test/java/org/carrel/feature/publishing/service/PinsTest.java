@@ -79,7 +79,8 @@ class PinsTest {
                 lab.clock,
                 new ContentAccess(node.appStore, UserStatuses.NONE, _ -> {}),
                 new StaticContent(
-                        node.service.keeper(), (_, version) -> version.release().orElseThrow()));
+                        node.service.installer(),
+                        (_, version) -> version.release().orElseThrow()));
         gateway = request -> (ConnectApi.handles(request.head().path()) ? api : urls).answer(request);
         PublishedApp app = publishing.create(OWNER, "cars", "Road tests");
         publishing.permit(

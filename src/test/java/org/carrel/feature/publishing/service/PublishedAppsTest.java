@@ -9,7 +9,6 @@ import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -247,7 +246,7 @@ class PublishedAppsTest {
         Deployment deployment = publish("one", true).deployment();
         assertThat(deployment.succeeded()).isTrue();
         assertThat(deployment.builder()).contains(new NodeName("n3"));
-        assertThat(lab.node(2).archives.all()).isEmpty();
+        assertThat(lab.node(2).archives.local().all()).isEmpty();
 
         lab.node(3).hasEngine = true;
         assertThat(publish("two", true).deployment().outcome().error())
@@ -609,19 +608,17 @@ class PublishedAppsTest {
         PublishingFixture.Machine n1 = lab.node(1);
         Path used =
                 Path.of(n1.catalog.find(TIDES).orElseThrow().app().directory().orElseThrow());
-        InstantSource later =
-                InstantSource.offset(InstantSource.system(), ReleaseCleanup.CACHE_RETENTION.multipliedBy(2));
-        List<Digest> all = n1.archives.all();
-        new ReleaseCleanup(n1.appStore, n1.archives, n1.files, Set::of, later).run(ReleaseFetcher.Retained.NONE);
-        assertThat(n1.archives.all()).containsExactlyInAnyOrderElementsOf(all);
+        n1.uploads.start();
+        List<Digest> all = n1.archives.local().all();
+        n1.sweep(Set.of());
+        assertThat(n1.archives.local().all()).containsExactlyInAnyOrderElementsOf(all);
         assertThat(used.resolve("app.R")).exists();
 
         at(1).delete(BEN, "tides");
-        new ReleaseCleanup(n1.appStore, n1.archives, n1.files, () -> Set.of(used), later)
-                .run(ReleaseFetcher.Retained.NONE);
+        n1.sweep(Set.of(used));
         assertThat(used.resolveSibling("library/tides/DESCRIPTION")).exists();
 
-        new ReleaseCleanup(n1.appStore, n1.archives, n1.files, Set::of, later).run(ReleaseFetcher.Retained.NONE);
+        n1.sweep(Set.of());
         try (Stream<Path> left = Files.walk(directory.resolve("n1"))) {
             assertThat(left.filter(Files::isRegularFile)).isEmpty();
         }
@@ -634,7 +631,7 @@ class PublishedAppsTest {
         Digest bundle = app.history().versions().getFirst().bundle();
         lab.node(1).details.setPicture(app.guid(), DetailsFixture.PNG);
         lab.replicate();
-        lab.node(2).uploads.synchronize();
+        lab.node(2).uploads.start();
         Await.until("the copy of the bundle", () -> lab.node(2).archives.has(bundle));
         lab.node(1).isPartitioned = true;
         assertThat(lab.node(2).catalog.logo(TIDES).orElseThrow().file()).hasBinaryContent(DetailsFixture.PNG);
@@ -656,16 +653,16 @@ class PublishedAppsTest {
         for (String app : List.of(guid, other)) details.setPicture(app, DetailsFixture.PNG);
         Digest first = details.picture(guid).orElseThrow().digest();
         lab.replicate();
-        lab.node(2).uploads.synchronize();
+        lab.node(2).uploads.start();
         Await.until("the copy of the picture", () -> lab.node(2).archives.has(first));
 
+        lab.machines.forEach(node -> node.archives.allowCleanup());
         byte[] second = Arrays.copyOf(DetailsFixture.PNG, 100);
         details.setPicture(guid, second);
         assertThat(lab.node(1).archives.path(first)).exists();
         details.setPicture(other, second);
         assertThat(lab.node(1).archives.path(first)).doesNotExist();
         lab.replicate();
-        lab.node(2).uploads.synchronize();
         Await.until("the deletion of the copy", () -> !lab.node(2).archives.has(first));
     }
 
@@ -694,11 +691,11 @@ class PublishedAppsTest {
         lab.restart(1);
         Digest picture = lab.node(1).details.picture(guid).orElseThrow().digest();
         assertThat(lab.node(1).details.memoryLimit(guid)).isEqualTo(200 << 20);
-        assertThat(lab.node(1).archives.isRetained(picture)).isTrue();
+        assertThat(lab.node(1).uploads.needed()).contains(picture);
 
         at(2).delete(BEN, "tides");
         assertThat(lab.node(1).catalog.logo(TIDES)).isEmpty();
-        assertThat(lab.node(1).archives.isRetained(picture)).isFalse();
+        assertThat(lab.node(1).uploads.needed()).doesNotContain(picture);
         lab.node(1).appStore.tidy(true);
         assertThat(lab.disk(1).read(AppDetailsStore.TYPE.name())).isEmpty();
     }

@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -23,11 +24,16 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.carrel.base.Loop;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.RequestId;
 import org.carrel.cluster.Node;
+import org.carrel.cluster.content.ContentArea;
+import org.carrel.cluster.content.ContentPeers;
+import org.carrel.cluster.content.ContentSource;
+import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
@@ -36,6 +42,7 @@ import org.carrel.domain.Digest;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.app.Visitors;
+import org.carrel.domain.content.RetryPace;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
@@ -144,7 +151,7 @@ final class PublishingFixture implements AutoCloseable {
         final int number;
         final ReplicatedStore store;
         final PublishedAppStore appStore;
-        final ArchiveStore archives;
+        final SharedContent archives;
         final AppDetailsStore details;
         final UploadedFiles uploads;
         final ReleaseFiles files;
@@ -152,7 +159,7 @@ final class PublishingFixture implements AutoCloseable {
         final LocalPublishService service;
         final Publishing publishing;
         final EnvironmentBuilder environments;
-        final PublishPeers others = new PublishPeers();
+        final PublishPeers others = new PublishPeers(() -> new ContentPeers(this::current, this::at, List::of));
         final FakeAgent agent = new FakeAgent(100);
         /// Whether the node is partitioned from all other nodes.
         volatile boolean isPartitioned;
@@ -162,6 +169,8 @@ final class PublishingFixture implements AutoCloseable {
         volatile boolean hasEngine;
         volatile Optional<String> objection = Optional.empty();
         private final Deployments deployments;
+        private final Loop changes;
+        private Set<Path> used = Set.of();
 
         Machine(int number) throws IOException {
             this.number = number;
@@ -171,24 +180,32 @@ final class PublishingFixture implements AutoCloseable {
 
             store = Stores.on(disk(number), clock);
             appStore = new PublishedAppStore(store.map(PublishedAppStore.TYPE), accounts);
-            archives = new ArchiveStore(state.resolve("archives"), 4 << 20, 0);
+            archives = new SharedContent(
+                    ContentArea.ARCHIVES, new ArchiveStore(state.resolve("archives"), 0), others.peers(), clock);
             details = new AppDetailsStore(store.map(AppDetailsStore.TYPE), appStore, archives);
             uploads = new UploadedFiles(appStore, details, archives, others);
-            files = new ReleaseFiles(state.resolve("published"), archives, clock);
-            ReleaseFetcher keeper = new ReleaseFetcher(appStore, archives, files, this, others, true);
+            files = new ReleaseFiles(state.resolve("published"), archives, 4 << 20, clock);
+            ReleaseInstaller installer = new ReleaseInstaller(archives, files, this);
             catalog = new PublishedCatalog(new PublishedCatalog.Parts(
-                    configuredApps, appStore, details, files, keeper, this, rules, _ -> Set.of(), pathMode));
+                    configuredApps, appStore, details, files, installer, this, rules, _ -> Set.of(), pathMode));
             TrialStart trial = new TrialStart(catalog, this::startSession, agent, clock);
             service = new LocalPublishService(
-                    archives,
-                    keeper,
+                    installer,
                     new BuildRunner(new BuildRunner.Parts(name, archives, files, this, trial, others, rules, clock)));
-            others.join(this, this::at);
             environments = new EnvironmentBuilder(
-                    new EnvironmentBuilder.Parts(true, archives, files, keeper, others, rules, clock));
-            keeper.open(
-                    new ReleaseCleanup(appStore, archives, files, Set::of, clock),
-                    new ObsoleteAppSessions(catalog, agent, agent));
+                    new EnvironmentBuilder.Parts(true, archives, files, installer, others, rules, clock));
+            var releases = new PublishedReleases(new PublishedReleases.Parts(appStore, files, installer, others, true));
+            releases.addTo(archives);
+            environments.retained().addTo(archives);
+            archives.add(
+                    "unpacked",
+                    RetryPace.STEADY,
+                    new ReleaseCleanup(releases, environments.retained(), archives, files, installer, () -> used));
+            changes = Loop.onDemand("changes", Duration.ofSeconds(1), () -> {
+                new ObsoleteAppSessions(catalog, agent, agent).run();
+                return false;
+            });
+            appStore.onChange(changes::request);
             SynchronousAppStore shared = new SynchronousAppStore(appStore, others);
             deployments = new Deployments(new Deployments.Parts(name, true, shared, archives, rules, clock));
             PublicApps publicApps = new PublicApps(appStore, store.map(PublicApps.TYPE), visitors);
@@ -205,6 +222,13 @@ final class PublishingFixture implements AutoCloseable {
                     new PublishedApps.Policy(rules, _ -> true, () -> true, pathMode),
                     audit::add,
                     clock));
+        }
+
+        /// Runs the cleanup at a time when every file is old.
+        void sweep(Set<Path> usedBySessions) throws IOException {
+            used = usedBySessions;
+            archives.allowCleanup();
+            archives.cleanUp(Instant.MAX);
         }
 
         /// Returns the contents of the `app.R` that a session with this key would run on this node.
@@ -235,6 +259,15 @@ final class PublishingFixture implements AutoCloseable {
         private Node at(NodeName name) {
             int other = Integer.parseInt(name.value().substring(1));
             return new FakeNode() {
+                @Override
+                public <T> T api(Class<T> type) throws IOException {
+                    if (type != ContentSource.class) return super.api(type);
+                    if (isPartitioned || node(other).isPartitioned) throw new IOException("not responding");
+                    ContentSource source =
+                            (_, digest, offset) -> node(other).archives.local().piece(digest, offset);
+                    return type.cast(source);
+                }
+
                 @Override
                 public PublishService publishing() {
                     return (PublishService) Proxy.newProxyInstance(
@@ -320,7 +353,7 @@ final class PublishingFixture implements AutoCloseable {
         /// Creates a package archive of random data, so that it is larger than one transfer chunk even after
         /// compression.
         private Digest install() throws IOException, PublishRefusal {
-            byte[] noise = new byte[PublishService.MAX_PIECE_BYTES * 3 / 2];
+            byte[] noise = new byte[ArchiveStore.MAX_PIECE_BYTES * 3 / 2];
             new Random(installed.incrementAndGet()).nextBytes(noise);
             Path outlet = files.createOutputFile();
             Files.write(
@@ -345,9 +378,10 @@ final class PublishingFixture implements AutoCloseable {
         @Override
         public void close() {
             deployments.close();
-            uploads.close();
+            changes.close();
+            archives.close();
             service.builds().close();
-            service.keeper().close();
+            service.installer().close();
             store.close();
         }
     }

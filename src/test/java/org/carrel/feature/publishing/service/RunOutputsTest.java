@@ -138,7 +138,6 @@ class RunOutputsTest {
     @AfterEach
     void close() {
         queue.close();
-        outputs.close();
         executor.close();
         lab.close();
     }
@@ -272,13 +271,14 @@ class RunOutputsTest {
         RunResult kept = run("new").result().orElseThrow();
         for (int i = 0; i < RunHistory.SUCCESSES_KEPT; i++) save(kept);
         await(() -> Files.getLastModifiedTime(gateway.archives.path(dropped)).toMillis() == 0);
-        var cleanup = new ReleaseCleanup(gateway.appStore, gateway.archives, gateway.files, Set::of, () -> Instant.MAX);
 
-        cleanup.run(ReleaseFetcher.Retained.NONE);
-        assertThat(gateway.archives.all()).contains(kept.output().orElseThrow()).doesNotContain(dropped);
+        gateway.sweep(Set.of());
+        assertThat(gateway.archives.local().all())
+                .contains(kept.output().orElseThrow())
+                .doesNotContain(dropped);
         gateway.publishing.delete(BEN, guid);
-        cleanup.run(ReleaseFetcher.Retained.NONE);
-        assertThat(gateway.archives.all()).doesNotContain(kept.output().orElseThrow());
+        gateway.sweep(Set.of());
+        assertThat(gateway.archives.local().all()).doesNotContain(kept.output().orElseThrow());
     }
 
     @Test
@@ -347,7 +347,6 @@ class RunOutputsTest {
     void a_restored_node_serves_its_outputs_without_other_nodes() throws Exception {
         run("monday");
         awaitLinked("monday");
-        outputs.close();
         lab.node(1).isPartitioned = true;
         gateway.close();
         PrivateDirectory.remove(directory.resolve("n2/published"));
@@ -480,14 +479,14 @@ class RunOutputsTest {
                 node.appStore,
                 node.archives,
                 node.files,
-                node.service.keeper(),
+                node.service.installer(),
                 node.others,
                 lab.clock));
     }
 
     private void openOutputs() {
         outputs = new OutputFiles(new OutputFiles.Parts(
-                gateway.appStore, runs, gateway.archives, gateway.files, renderer, gateway.others, lab.clock));
+                gateway.appStore, runs, gateway.archives, gateway.files, renderer, gateway.others));
         outputs.start();
         gateway.catalog.serveOutputs(outputs::of);
     }
