@@ -60,6 +60,7 @@ class IdleTimersTest {
             "ended-logs-sweeper",
             "homes",
             "load-history",
+            "published-changes",
             "session-ledger");
 
     /// Threads in these classes wait for events, with a timeout of an hour.

@@ -89,6 +89,7 @@ import org.carrel.web.rest.Publishers;
 /// * `attach` sets up builds, which need the agent.
 /// * `start` sets up deployments, which need the cluster.
 final class PublishingStartup implements Feature.Startup {
+    private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
     private final NodeContext node;
@@ -241,7 +242,7 @@ final class PublishingStartup implements Feature.Startup {
         ObsoleteAppSessions obsolete = new ObsoleteAppSessions(catalog, agent, agent);
         Loop changes = node.closer.add(Loop.of("published-changes", RETRY_INTERVAL, () -> {
             obsolete.run();
-            return store.tidy(cluster.isGateway()) ? Trigger.REQUEST : Trigger.after(RETRY_INTERVAL);
+            return Trigger.after(store.tidy(cluster.isGateway()) ? CHECK_INTERVAL : RETRY_INTERVAL);
         }));
         store.onChange(changes::request);
         changes.start();

@@ -67,6 +67,7 @@ public final class ContentSimulation extends Simulation {
 
     @Override
     public void run() {
+        for (int lost = random.nextInt(4); lost > 0; lost--) need(ArchiveStore.digest("lost for good " + lost));
         machines.forEach(Machine::start);
         for (int i = 0; i < 200; i++) scheduler.scheduleAt(random.nextLong(FAULTS_END), this::act);
         runUntil(() -> FAULTS_END + 60 * MINUTE);

@@ -17,17 +17,19 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.carrel.cluster.claim.ClaimScenario;
+import org.carrel.domain.content.ContentSimulation;
 import org.carrel.tools.simulator.state.StateSimulator;
 
 /// A deliberate bug for mutation testing, stored as a patch against the sources.
 ///
 /// The file contains a line that describes the bug, a line `Found by seed N: RULE`, and a unified diff. The second line
-/// says `pool seed` for `PoolSimulator`, `claim seed` for `ClaimScenario`, and `state seeds 1 to N` for
-/// `StateSimulator`. The lines of each hunk must occur exactly once in the source file. Line numbers are ignored.
+/// says `pool seed` for `PoolSimulator`, `claim seed` for `ClaimScenario`, and `state seeds 1 to N` or
+/// `content seeds 1 to N` for `StateSimulator` or `ContentSimulation`. The lines of each hunk must occur exactly once
+/// in the source file. Line numbers are ignored.
 record PlantedBug(String name, Class<?> simulator, long seed, String rule, String patch) {
     private static final Path SOURCES = Path.of("src", "main", "java");
     private static final Pattern FOUND =
-            Pattern.compile("(?m)^Found by (claim |pool |state |)seeds? (?:1 to )?(\\d+): (\\w+)$");
+            Pattern.compile("(?m)^Found by (claim |content |pool |state |)seeds? (?:1 to )?(\\d+): (\\w+)$");
     private static final Pattern FILE = Pattern.compile("(?m)^\\+\\+\\+ b/src/main/java/(\\S+)$");
 
     static PlantedBug read(Path file) throws IOException {
@@ -37,6 +39,7 @@ record PlantedBug(String name, Class<?> simulator, long seed, String rule, Strin
         if (!found.find()) throw new AssertionError(name + " does not name the seed that finds it");
         Class<?> simulator = switch (found.group(1).strip()) {
             case "claim" -> ClaimScenario.class;
+            case "content" -> ContentSimulation.class;
             case "pool" -> SeedSearch.Pool.class;
             case "state" -> StateSimulator.class;
             default -> SeedSearch.Cluster.class;

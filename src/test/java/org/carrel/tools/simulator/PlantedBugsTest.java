@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.carrel.domain.content.ContentSimulation;
 import org.carrel.tools.simulator.state.StateSimulatorTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,14 @@ class PlantedBugsTest {
     void every_planted_bug_in_shared_state_and_homes_is_found(@TempDir Path scratch) throws Exception {
         List<PlantedBug> bugs = bugs(PATCHES.resolve("state"));
         assertThat(bugs).hasSizeGreaterThanOrEqualTo(7).allMatch(bug -> bug.seed() <= StateSimulatorTest.SEEDS);
+        assertFound(bugs, scratch);
+    }
+
+    @Test
+    @Tag("slow")
+    void every_planted_bug_in_shared_content_is_found(@TempDir Path scratch) throws Exception {
+        List<PlantedBug> bugs = bugs(PATCHES.resolve("content"));
+        assertThat(bugs).hasSizeGreaterThanOrEqualTo(5).allMatch(bug -> bug.seed() <= ContentSimulation.SEEDS);
         assertFound(bugs, scratch);
     }
 

@@ -142,6 +142,24 @@ final class PublishingFixture implements AutoCloseable {
                 TestRequest.get("/").head());
     }
 
+    private static PublishingRules rulesWithSize(long bytes) {
+        PublishingRules it = PublishingRules.DEFAULT;
+        return new PublishingRules(
+                it.publishers(),
+                it.visitors(),
+                it.demand(),
+                it.guaranteesMemory(),
+                it.memoryLimit(),
+                it.maxMemory(),
+                it.startTimeout(),
+                bytes,
+                it.buildTimeout(),
+                it.buildMemoryBytes(),
+                it.cran(),
+                it.pypi(),
+                it.apis());
+    }
+
     static InputStream bundle(String code) throws IOException {
         return new ByteArrayInputStream(
                 new TarGz().file("manifest.json", "{}").file("app.R", code).bytes());
@@ -175,7 +193,7 @@ final class PublishingFixture implements AutoCloseable {
         Machine(int number) throws IOException {
             this.number = number;
             Path state = directory.resolve("n" + number);
-            PublishingRules rules = PublishingRules.DEFAULT;
+            PublishingRules rules = rulesWithSize(4 << 20);
             NodeName name = new NodeName("n" + number);
 
             store = Stores.on(disk(number), clock);
@@ -184,7 +202,7 @@ final class PublishingFixture implements AutoCloseable {
                     ContentArea.ARCHIVES, new ArchiveStore(state.resolve("archives"), 0), others.peers(), clock);
             details = new AppDetailsStore(store.map(AppDetailsStore.TYPE), appStore, archives);
             uploads = new UploadedFiles(appStore, details, archives, others);
-            files = new ReleaseFiles(state.resolve("published"), archives, 4 << 20, clock);
+            files = new ReleaseFiles(state.resolve("published"), archives, rules.sizeBytes(), clock);
             ReleaseInstaller installer = new ReleaseInstaller(archives, files, this);
             catalog = new PublishedCatalog(new PublishedCatalog.Parts(
                     configuredApps, appStore, details, files, installer, this, rules, _ -> Set.of(), pathMode));
