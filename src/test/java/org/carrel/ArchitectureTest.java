@@ -208,6 +208,36 @@ class ArchitectureTest {
         assertThat(findCycles(uses)).isEmpty();
     }
 
+    /// Work that repeats in the background must be a `Loop` (ADR 104). The rule omits two programs that are no nodes:
+    /// the built-in app, and the helper in a pod or job, which cannot use `base`.
+    @Test
+    void only_the_listed_methods_repeat_background_work_without_a_loop() throws IOException {
+        List<String> exceptions = """
+            Loop.run: is the loop itself
+            GatewayWorker.startTicking Fronts.startEventLoops: must run on Netty's threads, and use LoopGuard
+            Membership.runLoop: must leave the cluster on its own thread without an interrupt, and uses LoopGuard
+            GatewayWorker.start PeerServer.<init>: schedule an empty task, which lets Netty sleep
+            TicklessScheduler.<init> TicklessScheduler.schedule: implement Pekko's scheduler
+            PamMain.<init>: has only single deadlines, in a root process without a logging library
+            ControlConnection.write ForwardingSocket.serve Starter.serve: end with their connection
+            QapWebSocketCodec.handlerAdded: pings one connection on Netty's thread
+            Placement.run SessionStartup.probe StartRecorder.follow: end with the start of one session
+            SessionShutdown.forget EngineCleaner.remove LocalRuns.stopExecuting: end with one removal
+            Deployments.follow EnvironmentService.follow: end with one build
+            ReplicaSender.write TransferQueue.run RunningOperation.start UploadLimits.refresh: end with one transfer
+            Pager.execute: delays one page-out
+            RetiredGateway.run DemoNodes.exitWithFirstNode: wait for the moment to shut down
+            """.lines().toList();
+        List<ClassModel> checked = classes().stream()
+                .filter(type -> !type.thisClass().asInternalName().matches(".*/(tools/hello|launch/inside)/.*"))
+                .toList();
+        assertThat(exceptions).allMatch(line -> line.matches("[^:]+: .{10,}"), "has a reason");
+        assertThat(HandwrittenLoops.in(checked))
+                .containsExactlyInAnyOrderElementsOf(exceptions.stream()
+                        .flatMap(line -> Stream.of(line.split(":")[0].split(" ")))
+                        .toList());
+    }
+
     @Test
     void only_one_class_starts_other_programs() throws IOException {
         Map<String, String> reasons = Map.of(

@@ -15,6 +15,7 @@ public final class LoopFailures {
 
     private final Thread opener = Thread.currentThread();
     private final Map<LoopGuard, Failure> failures = new ConcurrentHashMap<>();
+    private volatile Runnable listener = () -> {};
 
     /// @param duration the time from the first to the latest of the consecutive failures
     public record Failure(String loop, Throwable cause, Duration duration) {}
@@ -43,11 +44,22 @@ public final class LoopFailures {
         return List.copyOf(failures.values());
     }
 
+    /// Calls the listener now, and whenever a loop starts or stops failing.
+    public void follow(Runnable onChange) {
+        listener = onChange;
+        announce();
+    }
+
+    /// The lock keeps an outdated list from being reported last.
+    private synchronized void announce() {
+        listener.run();
+    }
+
     void put(LoopGuard loop, Failure failure) {
-        failures.put(loop, failure);
+        if (failures.put(loop, failure) == null) announce();
     }
 
     void remove(LoopGuard loop) {
-        failures.remove(loop);
+        if (failures.remove(loop) != null) announce();
     }
 }

@@ -1,6 +1,8 @@
 package org.carrel.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.carrel.support.PrivateFields.get;
+import static org.carrel.support.PrivateFields.set;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -253,27 +255,5 @@ class FailingLoopsTest {
         } catch (ConcurrentModificationException | IndexOutOfBoundsException changed) {
             return copy(live);
         }
-    }
-
-    private static Object get(Object owner, String name) {
-        try {
-            return field(owner, name).get(owner);
-        } catch (ReflectiveOperationException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private static void set(Object owner, String name, Object value) {
-        try {
-            field(owner, name).set(owner, value);
-        } catch (ReflectiveOperationException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 }

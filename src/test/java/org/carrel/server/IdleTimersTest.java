@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class IdleTimersTest {
     /// The threads that may wait with a timeout. A new thread should wait for an event instead. If it must poll, it
-    /// should use `Cadence` with a multiple of five seconds.
+    /// should use `Loop.every` with a multiple of five seconds.
     private static final Set<String> ALLOWED = Set.of(
             // These threads wake together, every five or ten seconds.
             "agent observer",

@@ -222,6 +222,6 @@ public final class StarterClient implements ProcessControl {
 
     @Override
     public void close() {
-        starter.close();
+        // No connection stays open between requests.
     }
 }

@@ -10,8 +10,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.protocol.InactivityWatchdog;
 import org.carrel.launch.protocol.StarterMessages.Request;
@@ -24,7 +22,7 @@ import org.carrel.launch.root.Starter;
 ///
 /// A killed starter restarts automatically, so this class retries failed connection attempts for a while. If the
 /// starter stays down, every request fails with a message that says how to recover.
-public final class StarterConnection implements AutoCloseable {
+public final class StarterConnection {
     /// The number of connection attempts, which take ten seconds in total.
     private static final int MAX_ATTEMPTS = 100;
 
@@ -32,8 +30,6 @@ public final class StarterConnection implements AutoCloseable {
 
     private final Path socket;
     private final StarterState state;
-    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
-            task -> Thread.ofPlatform().daemon().name("starter-timeout").unstarted(task));
 
     public StarterConnection(Path socket) {
         this(socket, StarterState.alwaysAwake());
@@ -98,8 +94,7 @@ public final class StarterConnection implements AutoCloseable {
     }
 
     private Response exchange(SocketChannel channel, Request request, ResponseHandler handler) throws IOException {
-        try (InactivityWatchdog watchdog =
-                new InactivityWatchdog(scheduler, Starter.IDLE_TIMEOUT, () -> close(channel))) {
+        try (InactivityWatchdog watchdog = new InactivityWatchdog(Starter.IDLE_TIMEOUT, () -> close(channel))) {
             StarterWire.writeRequest(channel, request);
             return handler.handle(channel, watchdog);
         } finally {
@@ -188,10 +183,5 @@ public final class StarterConnection implements AutoCloseable {
         } catch (IOException e) {
             // The connection is being abandoned anyway.
         }
-    }
-
-    @Override
-    public void close() {
-        scheduler.shutdownNow();
     }
 }

@@ -9,8 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.carrel.base.LoopGuard;
 import org.carrel.base.Threads;
 import org.carrel.base.child.ChildProgram;
+import org.carrel.launch.protocol.StarterLoopReport;
 import org.carrel.launch.protocol.StarterMessages.Configuration;
 import org.carrel.launch.protocol.StarterWire;
 import org.carrel.launch.root.Directories;
@@ -118,12 +120,19 @@ public final class StarterProcess implements AutoCloseable {
     }
 
     private static void forwardOutput(BufferedReader output, StarterState state) {
-        for (Optional<String> line = readLine(output); line.isPresent(); line = readLine(output))
-            switch (line.get()) {
-                case StarterCommand.LISTENING -> state.onListening();
-                case StarterCommand.ASLEEP -> state.onAsleep();
-                default -> System.err.println(line.get());
-            }
+        try (LoopGuard loops = new LoopGuard("privileged starter")) {
+            for (Optional<String> line = readLine(output); line.isPresent(); line = readLine(output))
+                switch (line.get()) {
+                    case StarterCommand.LISTENING -> state.onListening();
+                    case StarterCommand.ASLEEP -> {
+                        loops.recordSuccess();
+                        state.onAsleep();
+                    }
+                    default -> {
+                        if (!StarterLoopReport.apply(line.get(), loops)) System.err.println(line.get());
+                    }
+                }
+        }
         state.onExit();
     }
 

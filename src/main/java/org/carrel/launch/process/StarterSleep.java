@@ -5,7 +5,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.launch.protocol.StarterMessages.Request;
 import org.carrel.launch.protocol.StarterMessages.Response;
@@ -24,7 +25,8 @@ final class StarterSleep implements AutoCloseable {
     /// Requests on this connection neither wake the starter nor count as use.
     private final StarterConnection starter;
     private final FileTimeouts timeouts = new FileTimeouts();
-    private final Thread thread = Threads.unstarted("starter-sleep", this::run);
+    private final Loop loop = Loop.of("starter-sleep", MIN_DELAY, this::sleepIfUnused);
+    private Duration delay = MIN_DELAY;
 
     private StarterSleep(Path socket, StarterState state, Path homes) {
         this.state = state;
@@ -34,7 +36,7 @@ final class StarterSleep implements AutoCloseable {
 
     static StarterSleep start(Path socket, StarterState state, Path homes) {
         StarterSleep sleep = new StarterSleep(socket, state, homes);
-        sleep.thread.start();
+        sleep.loop.startAfter(Trigger.pause(MIN_DELAY));
         return sleep;
     }
 
@@ -42,18 +44,16 @@ final class StarterSleep implements AutoCloseable {
         return state;
     }
 
-    private void run() throws InterruptedException {
-        try (starter) {
-            Duration delay = MIN_DELAY;
-            while (true) {
-                Thread.sleep(delay);
-                while (state.idleTime().compareTo(delay) < 0) Thread.sleep(delay.minus(state.idleTime()));
-                long startNanos = System.nanoTime();
-                if (!RSessions.mayExist()) trySleep(delay);
-                state.awaitAwake();
-                delay = nextDelay(delay, Duration.ofNanos(System.nanoTime() - startNanos));
-            }
-        }
+    private Trigger sleepIfUnused() throws InterruptedException {
+        Duration left = delay.minus(state.idleTime());
+        if (left.isPositive()) return Trigger.pause(left);
+        long startNanos = System.nanoTime();
+        if (!RSessions.mayExist()) trySleep(delay);
+        return Trigger.event(() -> {
+            state.awaitAwake();
+            delay = nextDelay(delay, Duration.ofNanos(System.nanoTime() - startNanos));
+            Thread.sleep(delay);
+        });
     }
 
     /// Doubles the delay after a refusal or a short sleep, so that a frequent caller keeps the starter awake instead of
@@ -83,6 +83,6 @@ final class StarterSleep implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.stop();
     }
 }

@@ -1,34 +1,30 @@
 package org.carrel.launch.protocol;
 
 import java.time.Duration;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 
 /// Runs a timeout action when no activity has been recorded for a given time.
 public final class InactivityWatchdog implements AutoCloseable {
-    private final Duration timeout;
-    private final Runnable onTimeout;
-    private final Future<?> task;
+    private final Loop loop;
     private volatile long lastActivityNanos = System.nanoTime();
 
-    public InactivityWatchdog(ScheduledExecutorService scheduler, Duration timeout, Runnable onTimeout) {
-        this.timeout = timeout;
-        this.onTimeout = onTimeout;
-        long intervalMillis = Math.max(1, timeout.toMillis() / 10);
-        task = scheduler.scheduleWithFixedDelay(this::check, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+    public InactivityWatchdog(Duration timeout, Runnable onTimeout) {
+        loop = Loop.of("starter-timeout", timeout, () -> {
+            Duration left = timeout.minusNanos(System.nanoTime() - lastActivityNanos);
+            if (left.isPositive()) return Trigger.pause(left);
+            onTimeout.run();
+            return Trigger.END;
+        });
+        loop.start();
     }
 
     public void recordActivity() {
         lastActivityNanos = System.nanoTime();
     }
 
-    private void check() {
-        if (System.nanoTime() - lastActivityNanos > timeout.toNanos()) onTimeout.run();
-    }
-
     @Override
     public void close() {
-        task.cancel(false);
+        loop.stop();
     }
 }

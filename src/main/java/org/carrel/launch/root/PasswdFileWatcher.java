@@ -7,7 +7,9 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.time.Duration;
 import java.util.Set;
-import org.carrel.base.Threads;
+import org.carrel.base.Closer;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,11 +21,16 @@ final class PasswdFileWatcher implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private final LocalProcessControl processControl;
-    private final Thread thread;
+    private final Closer closer = new Closer();
 
     private PasswdFileWatcher(LocalProcessControl processControl, WatchFactory watches) {
         this.processControl = processControl;
-        this.thread = Threads.startDaemon("session-names", () -> run(watches));
+        Trigger change = watch(watches);
+        Loop loop = Loop.of("session-names", POLL_INTERVAL, () -> {
+            refreshSessions();
+            return change;
+        });
+        closer.add(loop.onPlatformThread().start()::stop);
     }
 
     /// Opens an inotify instance.
@@ -39,27 +46,24 @@ final class PasswdFileWatcher implements AutoCloseable {
         return new PasswdFileWatcher(processControl, watches);
     }
 
-    private void run(WatchFactory watches) throws InterruptedException {
-        try (WatchService watch = watches.open()) {
-            followEvents(watch);
+    private Trigger watch(WatchFactory watches) {
+        try {
+            WatchService watch = closer.add(watches.open());
+            processControl.etc().register(watch, StandardWatchEventKinds.ENTRY_CREATE);
+            return Trigger.event(() -> awaitReplacement(watch));
         } catch (IOException e) {
             // An exhausted inotify limit must not keep the privileged starter from waking.
             log.warn("could not watch the passwd and group files; polling them instead reason={}", e.toString());
-        }
-        while (true) {
-            refreshSessions();
-            Thread.sleep(POLL_INTERVAL);
+            return Trigger.cadence(POLL_INTERVAL);
         }
     }
 
-    private void followEvents(WatchService watch) throws IOException, InterruptedException {
-        processControl.etc().register(watch, StandardWatchEventKinds.ENTRY_CREATE);
-        refreshSessions();
+    private static void awaitReplacement(WatchService watch) throws InterruptedException {
         while (true) {
             WatchKey key = watch.take();
             boolean replaced = key.pollEvents().stream().anyMatch(PasswdFileWatcher::isRelevant);
             key.reset();
-            if (replaced) refreshSessions();
+            if (replaced) return;
         }
     }
 
@@ -79,6 +83,6 @@ final class PasswdFileWatcher implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        closer.close();
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import jdk.net.ExtendedSocketOptions;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.launch.AttachedServer;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
 import org.slf4j.Logger;
@@ -51,7 +53,7 @@ public final class RserverSocketRelay implements Closeable {
     private final Path socket;
     private final FileOwner gateway;
     private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
-    private final Thread watch;
+    private final Loop watch = Loop.every("rserver-gate-watch", CHECK_INTERVAL, this::recreateIfLost);
     private volatile ServerSocketChannel listener;
     private volatile Object file;
 
@@ -61,7 +63,6 @@ public final class RserverSocketRelay implements Closeable {
         this.gateway = gateway;
         this.listener = bind();
         this.file = fileKey();
-        this.watch = Threads.unstarted("rserver-gate-watch", this::watch);
     }
 
     /// Returns the path of the relay socket for a server.
@@ -75,7 +76,7 @@ public final class RserverSocketRelay implements Closeable {
     static RserverSocketRelay listen(Path run, String server, FileOwner gateway) throws IOException {
         RserverSocketRelay relay = new RserverSocketRelay(server, socketPath(run, server), gateway);
         relay.accept(relay.listener);
-        relay.watch.start();
+        relay.watch.startAfter(Trigger.after(CHECK_INTERVAL));
         return relay;
     }
 
@@ -105,22 +106,14 @@ public final class RserverSocketRelay implements Closeable {
         }
     }
 
-    private void watch() throws InterruptedException {
-        try {
-            while (listener.isOpen()) {
-                Thread.sleep(CHECK_INTERVAL);
-                if (fileKey().equals(file) || hasListener()) continue;
-                ServerSocketChannel before = listener;
-                listener = bind();
-                file = fileKey();
-                accept(listener);
-                before.close();
-                log.info("recreated the socket that relays connections to RStudio Server server={}", server);
-            }
-        } catch (IOException e) {
-            log.error(
-                    "could not recreate the relay socket for RStudio Server server={} reason={}", server, e.toString());
-        }
+    private void recreateIfLost() throws IOException {
+        if (fileKey().equals(file) || hasListener()) return;
+        ServerSocketChannel before = listener;
+        listener = bind();
+        file = fileKey();
+        accept(listener);
+        before.close();
+        log.info("recreated the socket that relays connections to RStudio Server server={}", server);
     }
 
     private boolean hasListener() {
@@ -133,31 +126,31 @@ public final class RserverSocketRelay implements Closeable {
 
     private void accept(ServerSocketChannel from) throws IOException {
         UserPrincipal allowed = Files.getOwner(socket, LinkOption.NOFOLLOW_LINKS);
+        Loop.Round round = () -> {
+            try {
+                admit(from.accept(), allowed);
+                return Trigger.NOW;
+            } catch (ClosedChannelException closed) {
+                return Trigger.END;
+            }
+        };
+        Loop.of("rserver-gate", CHECK_INTERVAL, round).start();
+    }
+
+    private void admit(SocketChannel client, UserPrincipal allowed) throws IOException {
+        if (!permits.tryAcquire()) {
+            log.warn(
+                    "refused a connection to RStudio Server because"
+                            + " Carrel's connection limit was reached connections={}",
+                    MAX_CONNECTIONS);
+            client.close();
+            return;
+        }
         Thread.ofVirtual().name("rserver-gate").start(() -> {
             try {
-                while (true) {
-                    SocketChannel client = from.accept();
-                    if (!permits.tryAcquire()) {
-                        log.warn(
-                                "refused a connection to RStudio Server because"
-                                        + " Carrel's connection limit was reached connections={}",
-                                MAX_CONNECTIONS);
-                        client.close();
-                        continue;
-                    }
-                    Thread.ofVirtual().name("rserver-gate").start(() -> {
-                        try {
-                            relay(client, allowed);
-                        } finally {
-                            permits.release();
-                        }
-                    });
-                }
-            } catch (IOException e) {
-                if (from.isOpen())
-                    log.error(
-                            "could not accept a connection on the relay socket for RStudio Server reason={}",
-                            e.toString());
+                relay(client, allowed);
+            } finally {
+                permits.release();
             }
         });
     }
@@ -245,7 +238,7 @@ public final class RserverSocketRelay implements Closeable {
 
     @Override
     public void close() throws IOException {
-        watch.interrupt();
+        watch.stop();
         listener.close();
         if (fileKey().equals(file)) Files.deleteIfExists(socket);
     }

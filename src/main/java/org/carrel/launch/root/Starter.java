@@ -8,7 +8,6 @@ import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -19,12 +18,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import jdk.net.ExtendedSocketOptions;
+import org.carrel.base.Loop;
+import org.carrel.base.Threads;
 import org.carrel.domain.Require;
 import org.carrel.launch.Cgroup;
 import org.carrel.launch.CgroupWriter;
@@ -66,8 +65,8 @@ public final class Starter implements AutoCloseable {
     private final Path socket;
     private final UserPrincipal allowed;
     private final Semaphore permits = new Semaphore(MAX_CONNECTIONS);
-    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(
-            task -> Thread.ofPlatform().daemon().name("starter-watch").unstarted(task));
+    private final Loop acceptor =
+            Loop.continuous("starter-accept", this::accept).onPlatformThread();
 
     private volatile BooleanSupplier canWake = () -> false;
 
@@ -103,7 +102,7 @@ public final class Starter implements AutoCloseable {
                 listener,
                 socket,
                 Files.getOwner(socket, LinkOption.NOFOLLOW_LINKS));
-        Thread.ofPlatform().daemon().name("starter-accept").start(starter::accept);
+        starter.acceptor.start();
         return starter;
     }
 
@@ -113,30 +112,27 @@ public final class Starter implements AutoCloseable {
         this.canWake = canWake;
     }
 
-    private void accept() {
-        while (listener.isOpen()) {
-            try {
-                SocketChannel channel = listener.accept();
-                permits.acquireUninterruptibly();
-                Thread.ofPlatform().daemon().name("starter-ask").start(() -> {
-                    try {
-                        serve(channel);
-                    } finally {
-                        permits.release();
-                    }
-                });
-            } catch (ClosedChannelException e) {
-                return;
-            } catch (IOException e) {
-                log.error("privileged starter could not accept a connection reason={}", e.toString());
-                return;
-            }
+    private void accept() throws IOException {
+        SocketChannel channel = listener.accept();
+        permits.acquireUninterruptibly();
+        try {
+            Threads.startDaemon("starter-ask", () -> {
+                try {
+                    serve(channel);
+                } finally {
+                    permits.release();
+                }
+            });
+        } catch (OutOfMemoryError noThread) {
+            permits.release();
+            close(channel);
+            throw noThread;
         }
     }
 
     private void serve(SocketChannel channel) {
         try (channel;
-                InactivityWatchdog watchdog = new InactivityWatchdog(scheduler, IDLE_TIMEOUT, () -> close(channel))) {
+                InactivityWatchdog watchdog = new InactivityWatchdog(IDLE_TIMEOUT, () -> close(channel))) {
             UserPrincipal peer =
                     channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
             if (!peer.equals(allowed)) {
@@ -387,8 +383,8 @@ public final class Starter implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        acceptor.stop();
         listener.close();
-        scheduler.shutdownNow();
         Files.deleteIfExists(socket);
         lock.close();
         processControl.close();

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.carrel.base.LoopFailures;
 import org.carrel.domain.user.SystemAccountMapping;
+import org.carrel.launch.protocol.StarterLoopReport;
 import org.carrel.launch.protocol.StarterMessages.Configuration;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
 
@@ -20,7 +22,7 @@ public final class StarterMain {
     private StarterMain() {}
 
     static void main() {
-        try {
+        try (var _ = LoopFailures.openScope()) {
             serve();
         } catch (IllegalArgumentException refused) {
             fail(String.valueOf(refused.getMessage()));
@@ -70,6 +72,8 @@ public final class StarterMain {
             for (String server : directories.rservers())
                 relays.add(RserverSocketRelay.listen(directories.run(), server, gateway));
             System.out.println(StarterCommand.LISTENING);
+            LoopFailures failures = LoopFailures.current();
+            failures.follow(() -> System.out.println(StarterLoopReport.of(failures)));
             while (System.in.read() >= 0) {
                 // Discard all further input and wait for the end of the stream.
             }

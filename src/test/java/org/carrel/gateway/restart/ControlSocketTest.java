@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.carrel.base.LoopFailures;
 import org.carrel.gateway.restart.HandoverMessage.Ask;
 import org.carrel.gateway.restart.HandoverMessage.Me;
 import org.carrel.gateway.restart.HandoverMessage.Place;
@@ -26,6 +27,7 @@ import org.carrel.gateway.restart.HandoverMessage.Who;
 import org.carrel.gateway.restart.PacketSocket.Packet;
 import org.carrel.support.Await;
 import org.carrel.support.Needs;
+import org.carrel.support.PrivateFields;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,21 @@ class ControlSocketTest {
         control.close();
         successors.forEach(Successor::close);
         listening.close();
+    }
+
+    @Test
+    void keeps_accepting_after_an_exception_and_reports_it() throws Exception {
+        try (var _ = LoopFailures.openScope()) {
+            close();
+            open();
+            Object permits = PrivateFields.get(control, "clientPermits");
+            PrivateFields.set(control, "clientPermits", null);
+            PacketSocket.connect(path).close();
+            Await.until("a failure", () -> LoopFailures.current().list().size() == 1);
+            PrivateFields.set(control, "clientPermits", permits);
+            assertThat(Predecessor.describe(path)).contains(ME);
+            Await.until("the recovery", () -> LoopFailures.current().list().isEmpty());
+        }
     }
 
     @Test

@@ -47,7 +47,6 @@ class SharedStarterConnectionTest {
 
     @AfterEach
     void close() throws IOException {
-        starter.close();
         listener.close();
     }
 

@@ -24,6 +24,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.carrel.base.LoopFailures;
+import org.carrel.base.LoopGuard;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Cgroup;
@@ -37,11 +39,14 @@ import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterClient;
 import org.carrel.launch.process.StarterConnection;
 import org.carrel.launch.protocol.SessionLeader;
+import org.carrel.launch.protocol.StarterLoopReport;
 import org.carrel.launch.protocol.StarterMessages;
 import org.carrel.launch.protocol.StarterWire;
 import org.carrel.launch.root.SessionDirectory.FileOwner;
+import org.carrel.support.Await;
 import org.carrel.support.HungDisk;
 import org.carrel.support.Needs;
+import org.carrel.support.PrivateFields;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -139,10 +144,31 @@ class StarterLauncherTest extends ProcessContract {
     }
 
     @Test
+    void keeps_accepting_after_an_exception_and_reports_it_to_the_node() throws Exception {
+        LoopFailures ofStarter;
+        try (var _ = LoopFailures.openScope()) {
+            ofStarter = LoopFailures.current();
+            open(directories).close();
+        }
+        try (var _ = LoopFailures.openScope();
+                LoopGuard guard = new LoopGuard("privileged starter")) {
+            LoopFailures ofNode = LoopFailures.current();
+            ofStarter.follow(() -> StarterLoopReport.apply(StarterLoopReport.of(ofStarter), guard));
+            Object permits = PrivateFields.get(starter, "permits");
+            PrivateFields.set(starter, "permits", null);
+            new StarterConnection(socket()).connect().close();
+            Await.until("a failure", () -> ofNode.list().toString().contains("starter-accept"));
+            PrivateFields.set(starter, "permits", permits);
+            new StarterConnection(socket()).connect().close();
+            Await.until("the recovery", () -> ofNode.list().isEmpty());
+        }
+    }
+
+    @Test
     void a_connection_serves_one_measurement_after_the_other() throws Exception {
         var ask = new StarterMessages.Request.Measure(SessionLeader.of(launch(shell("sleep 60"))));
-        try (StarterConnection connection = new StarterConnection(socket());
-                SocketChannel open = connection.connect()) {
+        StarterConnection connection = new StarterConnection(socket());
+        try (SocketChannel open = connection.connect()) {
             for (int i = 0; i < 3; i++)
                 assertThat(connection.exchange(open, ask)).isInstanceOf(StarterMessages.Response.Measured.class);
         }
@@ -156,7 +182,8 @@ class StarterLauncherTest extends ProcessContract {
         logged.start();
         logger.addAppender(logged);
         Set<Thread> earlier = Thread.getAllStackTraces().keySet();
-        try (StarterConnection connection = new StarterConnection(socket())) {
+        StarterConnection connection = new StarterConnection(socket());
+        try {
             connection.connect().close();
             try (SocketChannel beforeResponse = connection.connect();
                     SocketChannel duringResponse = connection.connect()) {
