@@ -225,7 +225,7 @@ class ArchitectureTest {
             SessionShutdown.forget EngineCleaner.remove LocalRuns.stopExecuting: end with one removal
             Deployments.follow EnvironmentService.follow: end with one build
             ReplicaSender.write TransferQueue.run RunningOperation.start UploadLimits.refresh: end with one transfer
-            Pager.execute: delays one page-out
+            Pager.execute: delays one page-out, and uses LoopGuard
             RetiredGateway.run DemoNodes.exitWithFirstNode: wait for the moment to shut down
             """.lines().toList();
         List<ClassModel> checked = classes().stream()

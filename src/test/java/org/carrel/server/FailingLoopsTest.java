@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -166,6 +167,15 @@ class FailingLoopsTest {
         // This breaks the current run, and the field of the service breaks the following ones.
         set(find(plain.server, "MembershipRun").getFirst(), "parts", null);
         breakAndRepair(find(plain.server, "Membership"), "parts", "membership");
+    }
+
+    @Test
+    void the_pager_survives_and_raises_an_alert() throws Exception {
+        Executor pager = (Executor) find(plain.server, "Pager").getFirst();
+        pager.execute(List.of()::getFirst);
+        plain.awaitAlerts(Set.of("agent pager"));
+        pager.execute(() -> {});
+        plain.awaitAlerts(Set.of());
     }
 
     /// Clears a field that the loop reads. The alerts come from their source, because the gateway may be broken.

@@ -11,6 +11,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
 import org.carrel.domain.session.SessionId;
 import org.carrel.peer.transport.PeerCalls;
+import org.carrel.peer.transport.PeerUnreachableException;
 
 /// Provides clients for the other nodes of the cluster.
 public final class RemoteNodes implements Nodes {
@@ -31,7 +32,8 @@ public final class RemoteNodes implements Nodes {
     @Override
     public Node at(NodeName name) throws IOException {
         OtherNode node = members.current().others().get(name);
-        if (node == null || node.hint().isEmpty()) throw new IOException("the address of node " + name + " is unknown");
+        if (node == null || node.hint().isEmpty())
+            throw new PeerUnreachableException("the address of node " + name + " is unknown");
         Candidate at = node.hint().get().peerAddress();
         return new RemoteNode(protocol, calls, neighbours, new InetSocketAddress(at.host(), at.port()));
     }

@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
+import org.carrel.base.LoopGuard;
 
 /// Runs page-outs one at a time, and leaves the disk to sessions that have just woken.
 ///
@@ -19,6 +20,7 @@ final class Pager implements Executor, AutoCloseable {
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofVirtual().name("agent pager").factory());
+    private final LoopGuard guard = new LoopGuard("agent pager");
     private final LongSupplier nanoTime;
     private long periodStartNanos;
     private long lastWakeNanos;
@@ -43,7 +45,7 @@ final class Pager implements Executor, AutoCloseable {
         thread.execute(() -> {
             try {
                 while (isPaused()) Thread.sleep(CHECK_INTERVAL);
-                pageOut.run();
+                guard.run(pageOut);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             }
@@ -52,6 +54,7 @@ final class Pager implements Executor, AutoCloseable {
 
     @Override
     public void close() {
+        guard.close();
         thread.shutdownNow();
     }
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.carrel.base.LoopGuard;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.session.WeeklyHours;
@@ -22,6 +23,7 @@ final class SpentHours implements AutoCloseable {
 
     private final ExecutorService checker = Executors.newSingleThreadExecutor(
             Thread.ofVirtual().name("agent hours").factory());
+    private final LoopGuard guard = new LoopGuard("agent hours");
     private final Map<SessionId, Result> results = new ConcurrentHashMap<>();
     private volatile WeeklyHours hours = _ -> false;
 
@@ -34,7 +36,7 @@ final class SpentHours implements AutoCloseable {
         Result last = results.getOrDefault(session.id(), new Result(false, now));
         if (!now.isBefore(last.validUntil())) {
             results.put(session.id(), new Result(last.areSpent(), Instant.MAX));
-            checker.execute(() -> check(session, now));
+            checker.execute(() -> guard.run(() -> check(session, now)));
         }
         return last.areSpent();
     }
@@ -56,6 +58,7 @@ final class SpentHours implements AutoCloseable {
 
     @Override
     public void close() {
+        guard.close();
         checker.shutdownNow();
     }
 }

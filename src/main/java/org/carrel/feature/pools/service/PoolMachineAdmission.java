@@ -33,12 +33,15 @@ import org.carrel.session.access.Lease;
 import org.carrel.session.access.Machines;
 import org.carrel.session.access.SessionRoute;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Extends the access check for sessions to the cloud machines that are assigned to users.
 ///
 /// Each check asks the pool managers who owns the machine. Concurrent checks share one query. After the first
 /// successful check, this class also polls the managers every few seconds.
 public final class PoolMachineAdmission implements Admission, Machines, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PoolMachineAdmission.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     /// How long a machine's cached owner stays valid while the pool manager does not respond. The period is short,
     /// because the machine may terminate and the cloud provider may reuse its address.
@@ -67,7 +70,8 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
     private final long startupGrace;
     private volatile BiPredicate<UserId, String> mayUsePool = (_, _) -> true;
     /// The thread that polls the pool managers. It starts when the first user is admitted.
-    private final Loop poller = Loop.every("machines", POLL_INTERVAL, this::refresh);
+    private final Loop poller = Loop.every("machines", POLL_INTERVAL, this::poll);
+    private boolean isPollFailing;
     private volatile Snapshot snapshot =
             new Snapshot(Map.of(), Optional.empty(), false, OptionalLong.empty(), System.nanoTime());
     private final long opened = System.nanoTime();
@@ -270,6 +274,18 @@ public final class PoolMachineAdmission implements Admission, Machines, AutoClos
             }
             default -> List.of();
         };
+    }
+
+    /// An unreachable pool manager is no failure of the loop.
+    private void poll() throws InterruptedException {
+        try {
+            refresh();
+            isPollFailing = false;
+        } catch (IOException failure) {
+            if (!isPollFailing)
+                log.warn("could not look up the owners of cloud machines cause=\"{}\"", failure.toString());
+            isPollFailing = true;
+        }
     }
 
     @Override
