@@ -29,8 +29,7 @@ class PlantedBugsTest {
     void every_planted_bug_is_found(@TempDir Path scratch) throws Exception {
         List<PlantedBug> bugs = bugs(PATCHES);
         assertThat(bugs).hasSizeGreaterThanOrEqualTo(MIN_BUGS);
-        // `SimulatorTest` and `PoolSimulatorTest` run the same seeds, which shows that these seeds pass without the
-        // bug.
+        // The tests of the simulators run the same seeds, which shows that these seeds pass without the bug.
         assertThat(bugs).allMatch(bug -> bug.seed() <= SimulatorTest.SEEDS);
         assertFound(bugs, scratch);
     }
