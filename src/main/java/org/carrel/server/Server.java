@@ -177,11 +177,17 @@ public final class Server implements AutoCloseable {
     private void awaitSharedState() throws InterruptedException {
         while (!isAccepting || !hasFinishedJoining()) TimeUnit.MILLISECONDS.sleep(100);
         // Roles arrive some seconds after joining. Until then, the holder of every claim would seem to be gone.
-        while (!cluster.gateways().knowsAllMembers()
-                && System.nanoTime() - acceptingSinceNanos < PEER_WAIT_TIMEOUT.toNanos())
+        // Absent members may be starting too, but must not delay a feature that is first used much later.
+        long joinedNanos = System.nanoTime();
+        while (!cluster.gateways().knowsAllRoles() && isWithinPeerWait(joinedNanos)
+                || !cluster.views.current().absent().isEmpty() && isWithinPeerWait(acceptingSinceNanos))
             TimeUnit.MILLISECONDS.sleep(100);
         // Joining can reveal peers that were unknown at startup.
         cluster.awaitInitialSync(PEER_WAIT_TIMEOUT);
+    }
+
+    private static boolean isWithinPeerWait(long sinceNanos) {
+        return System.nanoTime() - sinceNanos < PEER_WAIT_TIMEOUT.toNanos();
     }
 
     private Gateway openGateway(RunningNode running, List<ListeningSocket> unclaimed) throws IOException {

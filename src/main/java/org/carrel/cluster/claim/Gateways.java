@@ -30,9 +30,4 @@ public record Gateways(NodeName local, BooleanSupplier isGateway, Views views) {
         return views.current().others().values().stream()
                 .allMatch(it -> it.hint().isPresent() || it.state() == OtherNode.State.UNREACHABLE);
     }
-
-    /// Like [#knowsAllRoles], but the members from before this node's restart must also have appeared.
-    public boolean knowsAllMembers() {
-        return views.current().absent().isEmpty() && knowsAllRoles();
-    }
 }

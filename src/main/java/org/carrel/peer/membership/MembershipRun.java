@@ -75,6 +75,9 @@ final class MembershipRun {
     private final Map<String, String> contactedRuns = new HashMap<>();
     private volatile String island = "";
     private volatile boolean member;
+    /// Whether the view lists the other members. A caller of `isMember` must not conclude that this node is alone.
+    private volatile boolean hasView;
+
     private long since = System.nanoTime();
     private long joinedAt = System.nanoTime() - JOIN_RETRY_NANOS;
     private long publishedAt = System.nanoTime() - PUBLISH_INTERVAL_NANOS;
@@ -112,7 +115,7 @@ final class MembershipRun {
     }
 
     boolean isMember() {
-        return member;
+        return member && hasView;
     }
 
     String island() {
@@ -290,6 +293,7 @@ final class MembershipRun {
         View shown = parts.views().current();
         if (needsNewView(shown.others(), others, publishDue)) parts.views().updateOthers(others);
         if (!shown.absent().isEmpty()) updateAbsent(others);
+        hasView = true;
         if (publishDue) {
             publishedAt = now;
             publishedVersion = version;
