@@ -23,6 +23,7 @@ import org.carrel.api.SessionInfo;
 import org.carrel.api.TokenAnswer;
 import org.carrel.api.TokenRequest;
 import org.carrel.auth.file.PasswordHash;
+import org.carrel.base.RandomBytes;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.cli.CarrelCommand;
@@ -63,7 +64,9 @@ import picocli.CommandLine.Option;
 /// If the run fails, the command prints the error and still succeeds, because a partial cache is better than none.
 @Command(name = "warm", hidden = true)
 public final class WarmCommand implements Callable<Integer> {
-    private static final String PASSWORD = "warming-up";
+    /// Every local user can connect to a training server, and its sessions run as this process's user, often root.
+    private static final String PASSWORD = RandomBytes.hex(16);
+
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
     private static final int MEMBER_TRIES = 150;
     /// The loopback addresses of the two training nodes, chosen to avoid conflicts with other Carrel processes.
@@ -128,7 +131,7 @@ public final class WarmCommand implements Callable<Integer> {
         }
     }
 
-    private interface ServerAction {
+    interface ServerAction {
         void run(Server server) throws IOException, InterruptedException;
     }
 
@@ -158,7 +161,7 @@ public final class WarmCommand implements Callable<Integer> {
         for (int tries = 0; !server.isMember() && tries < MEMBER_TRIES; tries++) TimeUnit.MILLISECONDS.sleep(100);
     }
 
-    private static void withServer(
+    static void withServer(
             FeatureSet features, Path directory, DemoNode node, Optional<ClusterKey> key, ServerAction action)
             throws IOException, InterruptedException {
         Files.createDirectories(directory);

@@ -1,6 +1,7 @@
 package org.carrel.tools.startupcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -10,9 +11,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.api.ApiClient;
+import org.carrel.api.ApiProtocol;
+import org.carrel.api.TokenAnswer;
+import org.carrel.api.TokenRequest;
+import org.carrel.base.http.client.ServerAddress;
 import org.carrel.main.Features;
 import org.carrel.main.Main;
 import org.carrel.support.ProgramJar;
+import org.carrel.tools.demo.DemoNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +46,18 @@ class WarmCommandTest {
                 .doesNotContain("could not complete the trial run", "startup cache before the upgrade");
         Files.delete(beside); // This fails unless the directory is empty.
         assertThat(children()).isEqualTo(children);
+    }
+
+    @Test
+    void a_training_server_refuses_the_password_that_earlier_releases_published(@TempDir Path directory)
+            throws Exception {
+        WarmCommand.withServer(Features.ALL, directory, DemoNode.STANDALONE, Optional.empty(), server -> {
+            ApiClient admin = ApiClient.withPassword(
+                    ServerAddress.parse(server.portalAddress()), "admin", "warming-up".toCharArray());
+            assertThatThrownBy(
+                            () -> admin.post(ApiProtocol.TOKENS, new TokenRequest(null, null, null), TokenAnswer.class))
+                    .hasMessageContaining("password");
+        });
     }
 
     /// Each class costs every node about 7 KB of memory (ADR 79).
