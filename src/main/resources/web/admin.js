@@ -153,7 +153,7 @@ function showNodes() {
 async function loadQueues() {
   describeQueue = null;
   const [{ queueOutlook }, { said }] = await Promise.all([import("./queue.js"), import("./said.js")]);
-  describeQueue = (queue) => [said(queue.reason), " ", queueOutlook(queue).join(" ")];
+  describeQueue = (queue) => [said(queue.reasonMessage ?? queue.reason), " ", queueOutlook(queue).join(" ")];
   showSessions();
 }
 

@@ -1,19 +1,13 @@
 // Shows alerts in the reader's language. The server sends the English text, so English needs no message file.
 import { h } from "./dom.js";
+import { loadTemplates, translate } from "./translate.js";
 import { t } from "./words.js";
 
 /** @typedef {{ node: string, about: string, what: string, next: string, key?: string, values?: Record<string, string>, severity?: string }} Alert */
 
-const PLACEHOLDER = /\{(\w+)\}/g;
 const language = document.documentElement.lang || "en";
 /** @type {Record<string, string>} */
-const templates = language === "en" ? {} : await loadTemplates();
-
-function loadTemplates() {
-  return fetch(new URL(`messages/${language}.alerts.json`, import.meta.url))
-    .then((answer) => (answer.ok ? answer.json() : {}))
-    .catch(() => ({}));
-}
+const templates = language === "en" ? {} : await loadTemplates(language, ["alerts"]);
 
 /** @param {Alert} alert */
 export function alertRow({ node, about, what, next, key = "", values = {}, severity }) {
@@ -35,7 +29,6 @@ export function alertRow({ node, about, what, next, key = "", values = {}, sever
  * @param {string} english
  */
 function sentence(key, values, english) {
-  const template = templates[key];
-  if (!template || [...template.matchAll(PLACEHOLDER)].some(([, name]) => !(name in values))) return h("span", { lang: "en" }, english);
-  return h("span", {}, template.replace(PLACEHOLDER, (_, name) => values[name]));
+  const words = translate(templates, { key, values, text: english });
+  return h("span", { lang: words ? false : "en" }, words ?? english);
 }

@@ -153,7 +153,7 @@ export async function answerOf(answer, isUnsafe) {
   const problem = await answer.json().catch(() => ({}));
   const sentence = problem.detail || problem.title || t("trouble.status", { status });
   // what somebody did and was refused is shown to them
-  const words = isUnsafe && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(sentence);
+  const words = (isUnsafe || status === 403) && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(problem.detailMessage);
   throw new Trouble(status, words || sentence, (problem.type ?? "").replace("urn:carrel:", ""));
 }
 

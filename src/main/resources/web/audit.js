@@ -7,7 +7,7 @@ import { said } from "./said.js";
 import { whose } from "./whose.js";
 import { at, has, n, t } from "./words.js";
 
-/** @typedef {{ time: string, node: string, what: string, who?: string, outcome: string, more: Record<string, string> }} Entry */
+/** @typedef {{ time: string, node: string, what: string, who?: string, outcome: string, reasonMessage?: import("./translate.js").Message, more: Record<string, string> }} Entry */
 
 /** The event types, grouped as in the filter. */
 const KINDS = {
@@ -27,13 +27,6 @@ const UNDONE = ["off", "ended"];
 const ITSELF = /^_(warm|shared|service|app)\./;
 /** The components that stop sessions. In other events, these are user names. */
 const ENDERS = /^(culler$|carrel$|this node:|the end of )/;
-/** The end reasons of sessions without a user. Only this page shows them. */
-const OWN_ENDS = new Map([
-  ["stopped by this node: nobody had claimed it, and it was to go", "audit.end.unclaimed"],
-  ["stopped by this node: a user needed its room", "audit.end.gave-way"],
-  ["stopped by this node: its last user has gone", "audit.end.left"],
-  ["stopped by this node: no new session needs this parent", "audit.end.outdated"],
-]);
 
 /** @type {import("./recordtable.js").Words} */
 const word = (name, values) => t(`audit.${name}`, values);
@@ -113,13 +106,12 @@ function person(owner) {
 }
 
 /** @param {Entry} entry */
-function outcomeOf({ what, outcome }) {
+function outcomeOf({ what, outcome, reasonMessage }) {
   if (PLAIN.includes(outcome) || (has(`audit.undone.${what}`) && UNDONE.includes(outcome))) return false;
   // The format is "outcome: reason", as in "full: memory".
   const [, first = "", why] = /^([^:]*)(?:: (.*))?$/s.exec(outcome) ?? [];
-  const own = OWN_ENDS.get(outcome);
   const key = `audit.outcome.${first.replaceAll(" ", "-")}`;
-  return h("p.outcome", {}, own ? t(own) : has(key) ? [t(key), why && [" ", said(why)]] : said(outcome));
+  return h("p.outcome", {}, has(key) ? [t(key), why && [" ", said(reasonMessage ?? why)]] : said(reasonMessage ?? outcome));
 }
 
 /**

@@ -62,9 +62,8 @@
     state = await read("state");
     if (state.kind === "vscode") reportInput();
     words = await messages();
-    const files = (state.onEngine ? ["said", "engine"] : ["said"]).map((part) => read(`web/messages/${host.lang}.${part}.json`).catch(() => ({})));
-    const [{ translate }, ...parts] = await Promise.all([import(new URL("web/sentences.js", base)), ...files]);
-    const sentences = Object.assign({}, ...parts);
+    const { loadTemplates, translate } = await import(new URL("web/translate.js", base));
+    const sentences = await loadTemplates(host.lang, state.onEngine ? ["said", "engine"] : ["said"]);
     inWords = (sentence) => translate(sentences, sentence, state.appTitle, state.user);
     await styles();
     labConfig = document.getElementById("jupyter-config-data")?.textContent ?? "";
@@ -222,7 +221,7 @@
       return await read("state");
     } catch (trouble) {
       // a session that ended long ago is forgotten; anything else may pass
-      if (trouble.status === 404 || trouble.status === 410) return { ...state, state: state.owner ? "left" : "ended", reason: "" };
+      if (trouble.status === 404 || trouble.status === 410) return { ...state, state: state.owner ? "left" : "ended", reason: "", reasonMessage: undefined };
       if (trouble.status === 401 && lost !== "signed-out") lose("signed-out");
       // The session's node is missing and may never return, so offer a new session. A proxy's 503 means something else.
       const problem = trouble.status === 503 && (await trouble.answer.json().catch(() => undefined));
@@ -315,8 +314,8 @@
 
   function memoryNotice() {
     if (!state.outOfMemory || hasEnded()) return [];
-    const { at, message } = state.outOfMemory;
-    const shown = t("killed", { why: inWords(message) ?? message, time: timeOfDay(at) });
+    const { at, message, reasonMessage } = state.outOfMemory;
+    const shown = t("killed", { why: inWords(reasonMessage) ?? message, time: timeOfDay(at) });
     return [{ kind: "warning", text: message, until: at, translations: { [host.lang]: shown } }];
   }
 
@@ -449,7 +448,7 @@
 
   function ended() {
     const { reason = "" } = state;
-    const why = inWords(reason);
+    const why = inWords(state.reasonMessage);
     return { title: "ended", why: `${why ?? reason} ${workspace()}`.trim(), lang: why ? host.lang : "en", act: "again", to: {} };
   }
 
@@ -482,7 +481,7 @@
     const before = state;
     const answer = await fetch(new URL(verb, base), { method: "POST", headers, body: body && JSON.stringify(body) });
     const news = await answer.json().catch(() => undefined);
-    if (statusOf(answer) >= 300) throw new Error(inWords(news?.detail ?? "") ?? news?.detail ?? t("failed"));
+    if (statusOf(answer) >= 300) throw new Error(inWords(news?.detailMessage) ?? news?.detail ?? t("failed"));
     if (news?.state && state === before) state = news; // else what came meanwhile is newer
     return news;
   }

@@ -36,9 +36,9 @@ export function buildLog({ path, title, field }, ended) {
   }
 
   /** @param {Deployment} deployment */
-  function tell({ state, error, by, at: begun }) {
+  function tell({ state, error, errorMessage, by, at: begun }) {
     const look = state === "running" ? "starting" : state === "succeeded" ? "ready" : "lost";
-    fill(outcome, h(`span.chip.${look}`, {}, t(`build.${state}`)), " ", h("span.soft", {}, `${by}, ${at(begun)}`), error && h("span.cause", {}, said(error)));
+    fill(outcome, h(`span.chip.${look}`, {}, t(`build.${state}`)), " ", h("span.soft", {}, `${by}, ${at(begun)}`), error && h("span.cause", {}, said(errorMessage ?? error)));
   }
 
   /**

@@ -74,8 +74,7 @@ export function showLog(session, title) {
       const status = trouble instanceof Trouble ? trouble.status : 0;
       const sentence = trouble instanceof Error ? trouble.message : String(trouble);
       if (status === 403 || status === 404) clearInterval(timer);
-      if (status === 403) lines.textContent = (await import("./said.js")).translated(sentence) ?? sentence;
-      else lines.textContent = status === 404 ? t("wait.gone") : sentence;
+      lines.textContent = status === 404 ? t("wait.gone") : sentence;
     }
   };
   read();

@@ -8,7 +8,7 @@ import { t } from "./words.js";
  * @param {Session} session that has failed
  * @return {{ time: string, what: Node | string, log?: string }}
  */
-export function failureOf({ pageError, endedAt, since, reason, log }) {
+export function failureOf({ pageError, endedAt, since, reason, reasonMessage, log }) {
   if (pageError && !log) return { time: pageError.at, what: t("app.page-error"), log: pageError.message };
-  return { time: endedAt ?? since, what: said(reason), log: log?.join("\n") };
+  return { time: endedAt ?? since, what: said(reasonMessage ?? reason), log: log?.join("\n") };
 }

@@ -56,7 +56,7 @@ function row(session) {
     cell("app", title),
     cell("from", at(session.since)),
     cell("until", at(session.endedAt), h("span.soft", {}, ` (${duration(took)})`)),
-    cell("why", said(session.reason), session.pageError && h("p", {}, h("strong", {}, t("app.page-error")), " ", session.pageError.message), session.log && h("details", {}, h("summary", {}, t("log.last")), h("pre.log", { tabindex: "0" }, session.log.join("\n")))),
+    cell("why", said(session.reasonMessage ?? session.reason), session.pageError && h("p", {}, h("strong", {}, t("app.page-error")), " ", session.pageError.message), session.log && h("details", {}, h("summary", {}, t("log.last")), h("pre.log", { tabindex: "0" }, session.log.join("\n")))),
     cell("log", (me.admin || (session.appOwners ?? [session.owner]).includes(me.user)) && h("button.quiet", { type: "button", onclick: () => showLog(session.id, title), "aria-label": `${t("session.log")}: ${title}, ${at(session.endedAt)}` }, t("session.log"))),
   );
 }

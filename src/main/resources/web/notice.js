@@ -3,20 +3,20 @@ import { facts, get, remove } from "./api.js";
 import { offerCopy } from "./copy.js";
 import { h } from "./dom.js";
 import { confirm, frame, toast } from "./frame.js";
-import { obstacle, said, translated } from "./said.js";
+import { obstacle, said } from "./said.js";
 import { isAtApp, starter } from "./starter.js";
 import { follow } from "./stream.js";
 import { about } from "./numbers.js";
 import { ago, duration, has, t } from "./words.js";
 
-const { status, kind, heading, text, nextUrl, nextText, retryAfterSeconds, waits, instead } = facts();
+const { status, kind, heading, text, nextUrl, retryAfterSeconds, waits, instead } = facts();
 const [me, appTitle] = await Promise.all([facts().me ?? starter(), nameApp()]);
 const main = frame({ me, wide: false });
 const titleOf = (word) => (has(`notice.${word}`) ? t(`notice.${word}`) : heading);
 
 // an empty address means: this page once more
 const again = !nextUrl;
-const words = again ? t("wait.again") : nextUrl === "/" ? t("wait.back") : (translated(nextText ?? "") ?? nextText) || t("notice.next");
+const words = t(again || kind === "proxy" ? "wait.again" : kind === "cookies" ? "notice.open-session" : "wait.back");
 const next = h("a.button.primary", { href: nextUrl || location.href }, words);
 const soon = h("p.soft", { hidden: !retryAfterSeconds || !!waits });
 const place = h("p.status", { "aria-hidden": "true" });
@@ -72,8 +72,8 @@ function wait(first) {
   }, first.user);
 }
 
-function stand({ kind: word, sentence: what, position, expected: guess }) {
-  show(word, what);
+function stand({ kind: word, sentence: what, sentenceMessage, position, expected: guess }) {
+  show(word, sentenceMessage ?? what);
   place.textContent = "";
   if (position) title.textContent = position === 1 ? t("notice.first") : t("notice.place", { position });
   document.title = title.textContent;

@@ -1,41 +1,41 @@
 // Shows server messages in the user's language, if a translation exists.
 import { facts } from "./api.js";
 import { h } from "./dom.js";
-import { translate } from "./sentences.js";
+import { loadTemplates, translate } from "./translate.js";
 import * as messages from "./words.js";
 
+/** @typedef {import("./translate.js").Message | string} Sentence a string has no key, and is shown as it is */
+
 const { me, reader = me?.user, hasEngines } = facts();
-const load = (/** @type {string} */ part) =>
-  fetch(new URL(`messages/${document.documentElement.lang || "en"}.${part}.json`, import.meta.url))
-    .then((answer) => (answer.ok ? answer.json() : {}))
-    .catch(() => ({}));
+const templates = await loadTemplates(document.documentElement.lang || "en", hasEngines ? ["said", "engine"] : ["said"]);
 // A page that stayed open during an upgrade from 0.7 has an older words.js.
-/** @type {Record<string, string>} */
-const bundle = Object.assign({}, messages.pageSentences?.(), ...(await Promise.all((hasEngines ? ["said", "engine"] : ["said"]).map(load))));
+for (const [key, template] of Object.entries(messages.pageSentences?.() ?? {})) templates[key.slice(key.indexOf(".") + 1)] = template;
+
+const toMessage = (/** @type {Sentence} */ sentence = "") => (typeof sentence === "string" ? { text: sentence } : sentence);
 
 /**
- * @param {string} sentence in English
+ * @param {Sentence} [sentence]
  * @param {string} [title] of the app that it is about
  * @return undefined if there is no translation
  */
 export function translated(sentence, title) {
-  return translate(bundle, sentence, title, reader);
+  return translate(templates, toMessage(sentence), title, reader);
 }
 
 /**
- * @param {string} sentence in English
+ * @param {Sentence} sentence
  * @param {string} [title] of the app that it is about
  */
 export function said(sentence, title) {
   const words = translated(sentence, title);
-  return h("span", { lang: words ? false : "en" }, words ?? sentence);
+  return h("span", { lang: words ? false : "en" }, words ?? toMessage(sentence).text);
 }
 
 /**
- * Explains why an app cannot start. An unknown message is a setup problem, such as "R has no package shiny: apt-get …".
- * @param {string} sentence in English
+ * Explains why an app cannot start. A message without a key is a setup problem, such as "R has no package shiny: apt-get …".
+ * @param {Sentence} sentence
  * @param {string} [title]
  */
 export function obstacle(sentence, title) {
-  return translated(sentence, title) ? [said(sentence, title)] : [translated("tell an administrator") ?? "", " ", said(sentence)];
+  return toMessage(sentence).key ? [said(sentence, title)] : [messages.t("notice.not-set-up"), " ", said(sentence)];
 }

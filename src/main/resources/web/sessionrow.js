@@ -12,7 +12,7 @@ import { workspace } from "./workspace.js";
  * A session and an app as the API shows them (`/api/v1/openapi.json`).
  * @typedef {Record<string, any>} Session
  * @typedef {Record<string, any>} App
- * @typedef {(sentence: string) => Element | undefined} Said renders a server message once translations are loaded
+ * @typedef {(sentence: import("./said.js").Sentence) => Element | undefined} Said renders a server message once translations are loaded
  */
 
 /**
@@ -38,13 +38,13 @@ export function sessionRow(session, apps, said) {
  * @param {Said} said
  */
 function fate(session, said) {
-  const reason = () => session.reason && said(session.reason);
+  const reason = () => session.reason && said(session.reasonMessage ?? session.reason);
   if (session.state === "ended")
     return [session.endedAt && t("session.ended-at", { time: at(session.endedAt) }), reason() || t("session.ended"), " ", workspace(session)];
   if (isSilent(session)) return silence(session);
   if (session.successor) return h("strong", {}, t("session.found-again", { node: session.node }));
   if (session.state === "reserved") return session.ahead ? t("session.ahead", { count: session.ahead }) : t("session.next");
-  if (session.queue) return [said(session.queue.reason), " ", queueOutlook(session.queue).join(" ")];
+  if (session.queue) return [said(session.queue.reasonMessage ?? session.queue.reason), " ", queueOutlook(session.queue).join(" ")];
   if (session.state === "starting") return t("session.starting");
   if (session.state !== "ready") return reason() || t("session.draining");
   if (!willStop(session)) return t("session.since", { ago: ago(session.since) });

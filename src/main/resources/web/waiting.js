@@ -5,7 +5,7 @@ import { fill, h } from "./dom.js";
 import { connection, frame, say } from "./frame.js";
 import { queueOutlook } from "./queue.js";
 import { copyReport } from "./report.js";
-import { said, translated } from "./said.js";
+import { said } from "./said.js";
 import { follow } from "./stream.js";
 import { whomToTell } from "./tell.js";
 import { duration, n, now, t } from "./words.js";
@@ -61,8 +61,8 @@ async function look() {
 
 function onSession(session) {
   if (session.state === "ready") return moveOn(session.url);
-  if (session.state === "ended") return onProgress("failed", { sentence: session.reason, log: session.log });
-  if (session.state === "draining") return onProgress("failed", { sentence: session.reason, words: t("wait.stopping") });
+  if (session.state === "ended") return onProgress("failed", { sentence: session.reasonMessage ?? session.reason, log: session.log });
+  if (session.state === "draining") return onProgress("failed", { sentence: session.reasonMessage ?? session.reason, words: t("wait.stopping") });
   if (session.state === "reserved" && session.ahead > 0) return onProgress("queued", { ahead: session.ahead });
   if (session.queue) return onProgress("waiting", { queue: session.queue });
   if (seen.stage === "waiting" && session.state === "starting") return onProgress("answering", {});
@@ -71,12 +71,12 @@ function onSession(session) {
   if (STAGES.indexOf(session.state) > STAGES.indexOf(seen.stage)) onProgress(session.state, {});
 }
 
-function onProgress(stage, { ahead = 0, percent = 0, sentence, words: plain, log, queue }) {
+function onProgress(stage, { ahead = 0, percent = 0, sentence, sentenceMessage, words: plain, log, queue }) {
   if (seen.stage === "failed" || seen.moving) return;
   const changed = stage !== seen.stage || ahead !== seen.ahead;
   // The typical startup time does not include the wait for the cluster.
   if (seen.stage === "waiting" && stage === "answering") seen.since = now();
-  Object.assign(seen, { stage, ahead, percent, sentence, plain, log, queue });
+  Object.assign(seen, { stage, ahead, percent, sentence: sentenceMessage ?? sentence, plain, log, queue });
   seen.passed.add(stage);
   // The cluster has not reserved anything yet.
   if (stage === "waiting") seen.passed.delete("reserved");
@@ -137,7 +137,7 @@ function queueStatus(queue) {
   return h(
     "div.queue",
     { key: "queue", role: "status" },
-    h("p.cause", {}, said(queue.reason)),
+    h("p.cause", {}, said(queue.reasonMessage ?? queue.reason)),
     ...queueOutlook(queue).map((sentence) => h("p", {}, sentence)),
     h("p.soft", {}, t("queue.may-close")),
   );
@@ -184,5 +184,5 @@ function fail() {
     seen.log?.length > 0 && [h("h2", {}, t("log.last")), h("pre.log", { tabindex: "0" }, seen.log.join("\n"))],
     h("div.row", {}, h("a.button.primary", { href: startUrl }, t("wait.again")), seen.log?.length > 0 && h("button.plain", { type: "button", onclick: copy }, t("bar.copy")), h("a.button.plain", { href: "/" }, t("wait.back"))),
   );
-  say(`${t("wait.failed", { title })}. ${translated(seen.sentence ?? "") ?? seen.sentence ?? seen.plain ?? ""}`);
+  say(`${t("wait.failed", { title })}. ${said(seen.sentence ?? seen.plain).textContent}`);
 }

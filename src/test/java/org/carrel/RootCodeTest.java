@@ -34,7 +34,7 @@ class RootCodeTest {
         domain/home: HomeLabel Lineage SnapshotRetention StoredCopy
         domain/machine: Endpoint MemoryUse NodeName ResourceLimits SwapSpace
         domain/session: Handle MemoryCounters MemoryKill SessionId Workspace
-        domain/text: Message
+        domain/text: InvalidInput Message
         domain/user: AccountId Owner SystemAccountMapping UserId Visitor
         launch: Cgroup CgroupWriter ContainerHost ContainerSpec ForkingServers GroupFolder LaunchException
         launch: LocalProcesses MemoryRules PortRelay RSessionProperties Signal Usage UserHomes WorkingCopyRules

@@ -181,7 +181,7 @@ public final class ApiClient {
     private static Optional<Problem> parseConnectError(HttpExchange exchange, byte[] body) {
         try {
             return Optional.ofNullable(Json.readTree(body).path("error").textValue())
-                    .map(sentence -> new Problem("about:blank", sentence, exchange.status(), null, null));
+                    .map(sentence -> new Problem(sentence, exchange.status()));
         } catch (IOException noJson) {
             return Optional.empty();
         }

@@ -2,6 +2,7 @@ package org.carrel.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// An app in the catalog that is visible to the caller.
@@ -30,4 +31,5 @@ public record AppInfo(
         @Nullable String category,
         @Nullable List<ChoiceInfo> choices,
         @Nullable Boolean managed,
-        @Nullable Boolean adminsEnter) {}
+        @Nullable Boolean adminsEnter,
+        @Nullable Message obstacleMessage) {}

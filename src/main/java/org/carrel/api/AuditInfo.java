@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// A page of entries from the audit logs of all nodes.
@@ -26,5 +27,6 @@ public record AuditInfo(
             String what,
             @Nullable String who,
             String outcome,
-            Map<String, String> more) {}
+            Map<String, String> more,
+            @Nullable Message reasonMessage) {}
 }

@@ -1,6 +1,7 @@
 package org.carrel.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// The status of a user who is waiting for a session.
@@ -14,4 +15,9 @@ public record LineInfo(
         String kind,
         String sentence,
         @Nullable Integer position,
-        @Nullable WaitInfo expected) {}
+        @Nullable WaitInfo expected,
+        @Nullable Message sentenceMessage) {
+    public LineInfo(String kind, Message sentence, @Nullable Integer position, @Nullable WaitInfo expected) {
+        this(kind, sentence.text(), position, expected, sentence.toField());
+    }
+}

@@ -3,6 +3,7 @@ package org.carrel.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// A machine-readable error response (RFC 9457).
@@ -26,17 +27,22 @@ public record Problem(
         @Nullable Integer position,
         @Nullable WaitInfo expected,
         @Nullable List<OwnSession> instead,
-        @Nullable Instant again) {
-    public Problem(String type, String title, int status, @Nullable String detail, @Nullable String request) {
-        this(type, title, status, detail, request, null, null, null, null, null);
+        @Nullable Instant again,
+        @Nullable Message detailMessage) {
+    public Problem(String title, int status) {
+        this("about:blank", title, status, null, null, null, null, null, null, null, null);
+    }
+
+    public Problem(String type, String title, int status, Message detail, @Nullable String request) {
+        this(type, title, status, detail.text(), request, null, null, null, null, null, detail.toField());
     }
 
     public Problem waiting(String withTicket, @Nullable Integer at, @Nullable WaitInfo expected) {
-        return new Problem(type, title, status, detail, request, withTicket, at, expected, null, null);
+        return new Problem(type, title, status, detail, request, withTicket, at, expected, null, null, detailMessage);
     }
 
     public Problem limited(List<OwnSession> own, @Nullable Instant from) {
-        return new Problem(type, title, status, detail, request, null, null, null, own, from);
+        return new Problem(type, title, status, detail, request, null, null, null, own, from, detailMessage);
     }
 
     /// @param since the time at which the session started

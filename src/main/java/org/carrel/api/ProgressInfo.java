@@ -2,6 +2,7 @@ package org.carrel.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// The progress of a starting session, sent as the data of an event named `progress`.
@@ -18,4 +19,5 @@ public record ProgressInfo(
         @Nullable Integer percent,
         @Nullable String sentence,
         @Nullable List<String> log,
-        @Nullable QueueInfo queue) {}
+        @Nullable QueueInfo queue,
+        @Nullable Message sentenceMessage) {}

@@ -2,6 +2,7 @@ package org.carrel.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// The status of a session that waits for Kubernetes or Slurm to run it.
@@ -10,4 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param expectedStart the scheduler's estimate, which can move in either direction
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueInfo(
-        String reason, @Nullable Integer ahead, @Nullable Instant expectedStart) {}
+        String reason,
+        @Nullable Integer ahead,
+        @Nullable Instant expectedStart,
+        @Nullable Message reasonMessage) {}

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// A session as the REST API presents it. Null fields are omitted.
@@ -78,7 +79,8 @@ public record SessionInfo(
         @Nullable WorkspaceInfo workspace,
         @Nullable Instant asleepSince,
         @Nullable Long swapBytes,
-        @Nullable Boolean outdated) {
+        @Nullable Boolean outdated,
+        @Nullable Message reasonMessage) {
     /// @param message the error message; present only for callers who may read the session's log
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record PageErrorInfo(Instant at, @Nullable String message) {}

@@ -7,6 +7,7 @@ import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.text.Message;
 
 /// Protects against cross-site request forgery, in which another site's page makes the browser send a request with the
 /// user's cookie. Only requests that are authenticated by a cookie need this protection.
@@ -28,38 +29,43 @@ public final class Csrf {
     /// Checks a script's request that uses an unsafe method, such as POST. The request needs a matching `Origin`
     /// header, the CSRF token in `X-Carrel-Token`, and a body that an HTML form cannot send.
     /// @return the reason for rejecting the request, or empty if it is valid or needs no check
-    public Optional<String> checkRequest(Request request) {
+    public Optional<Message> checkRequest(Request request) {
         RequestHead head = request.head();
         if (SAFE_METHODS.contains(head.method()) || request.authMethod() != AuthMethod.COOKIE) return Optional.empty();
-        Optional<String> originError = checkOrigin(head);
+        Optional<Message> originError = checkOrigin(head);
         if (originError.isPresent()) return originError;
-        if (!hasNonFormBody(head)) return Optional.of("the request body must be application/json");
+        if (!hasNonFormBody(head)) return Optional.of(Message.plain("the request body must be application/json"));
         String given = head.header(ApiProtocol.CSRF_HEADER).orElse("");
         return isValidToken(head, given)
                 ? Optional.empty()
-                : Optional.of(ApiProtocol.CSRF_HEADER + " is missing or has expired");
+                : Optional.of(Message.of(
+                        "csrf.token-expired", "{header} is missing or has expired", ApiProtocol.CSRF_HEADER));
     }
 
     /// Checks a form submission, which needs a matching Origin header and the token in a form field.
-    public Optional<String> checkForm(Request request, String field) {
-        Optional<String> originError = checkOrigin(request.head());
+    public Optional<Message> checkForm(Request request, String field) {
+        Optional<Message> originError = checkOrigin(request.head());
         if (originError.isPresent()) return originError;
         return isValidToken(request.head(), field)
                 ? Optional.empty()
-                : Optional.of("the form has expired; reload the page");
+                : Optional.of(Message.of("csrf.form-expired", "the form has expired; reload the page"));
     }
 
     /// Returns the reason for rejecting a cross-origin request, or empty for a same-origin request. Browsers send
     /// the `Origin` header with every unsafe request, and that header must match exactly. The `Sec-Fetch-Site`
     /// header is only an additional check.
-    public static Optional<String> checkOrigin(RequestHead head) {
+    public static Optional<Message> checkOrigin(RequestHead head) {
         var origins = head.headers("Origin");
         if (origins.size() != 1 || !origins.getFirst().equals(OriginCookie.originOf(head)))
-            return Optional.of("cross-origin request rejected (Origin header)");
+            return Optional.of(crossOrigin("Origin"));
         Optional<String> site = head.header("Sec-Fetch-Site");
         if (site.isPresent() && !ALLOWED_FETCH_SITES.contains(site.get()))
-            return Optional.of("cross-origin request rejected (Sec-Fetch-Site header)");
+            return Optional.of(crossOrigin("Sec-Fetch-Site"));
         return Optional.empty();
+    }
+
+    private static Message crossOrigin(String header) {
+        return Message.of("csrf.cross-origin", "cross-origin request rejected ({header} header)", header);
     }
 
     /// Returns the caller's CSRF token, or an empty string if the request is not authenticated by a cookie.

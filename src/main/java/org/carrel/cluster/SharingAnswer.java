@@ -1,15 +1,17 @@
 package org.carrel.cluster;
 
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 
 /// The result of a request to change who may use a session.
 public sealed interface SharingAnswer {
-    String NOT_IN_AUDIENCE = "you do not have access to this app; ask the app's owners for access";
+    Message NOT_IN_AUDIENCE =
+            Message.of("share.no-access", "you do not have access to this app; ask the app's owners for access");
 
     /// @param session the updated session
     record Done(Session session) implements SharingAnswer {}
 
     /// The request was refused, and nothing was changed.
     /// @param reason the reason, including what to do
-    record Refused(String reason) implements SharingAnswer {}
+    record Refused(Message reason) implements SharingAnswer {}
 }

@@ -44,6 +44,7 @@ import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.portal.Branding;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.route.ServiceAddresses;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -173,7 +174,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
     @Override
     public List<Entry> entries() {
         return state.apps().stream()
-                .map(app -> new Entry(app, startProblem(app)))
+                .map(app -> new Entry(app, startProblem(app).map(Message::plain)))
                 .toList();
     }
 
@@ -189,7 +190,8 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
 
     @Override
     public Optional<Entry> find(AppId id) {
-        return Optional.ofNullable(state.byId().get(id)).map(app -> new Entry(app, startProblem(app)));
+        return Optional.ofNullable(state.byId().get(id))
+                .map(app -> new Entry(app, startProblem(app).map(Message::plain)));
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.carrel.auth.AuthCookies;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Visitor;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.KnownField;
@@ -366,12 +367,13 @@ final class ProxyExchange
 
     @Override
     public void upstreamClosed(boolean headStarted) {
-        String detail = headStarted
-                ? "The app closed the connection while sending its response headers."
-                : "The app closed the connection without sending a response.";
+        Message detail = headStarted
+                ? Message.of(
+                        "proxy.partial-response", "The app closed the connection while sending its response headers.")
+                : Message.of("proxy.no-response", "The app closed the connection without sending a response.");
         upstreamFailed(
                 headStarted ? new ProxyFailure.InvalidResponse(detail) : new ProxyFailure.ConnectionClosed(detail),
-                detail);
+                detail.text());
     }
 
     private void upstreamFailed(ProxyFailure reason, String detail) {
@@ -405,10 +407,10 @@ final class ProxyExchange
 
     /// Fails the request because the response was invalid. The request is not retried.
     @Override
-    public void onInvalidResponse(String detail) {
+    public void onInvalidResponse(Message detail) {
         if (finished) return;
         ProxyFailure invalid = new ProxyFailure.InvalidResponse(detail);
-        if (responseStarted) upstreamFailed(invalid, detail);
+        if (responseStarted) upstreamFailed(invalid, detail.text());
         else reportFailure(invalid, null, RetryOption.NONE);
     }
 

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
 
@@ -62,13 +63,13 @@ final class ReplicaAttempts {
     private static ProxyFailure interruptedError(String detail) {
         return new ProxyFailure.Refused(
                 502,
-                "A service replica received this request but failed to respond."
+                Message.plain("A service replica received this request but failed to respond."
                         + " The request could not be retried on another replica." + detail
-                        + " Check whether the request took effect before you try again.");
+                        + " Check whether the request took effect before you try again."));
     }
 
     private static ProxyFailure unavailableError() {
         return new ProxyFailure.Refused(
-                503, "No replica of this service is responding right now. Try again in a moment.");
+                503, Message.plain("No replica of this service is responding right now. Try again in a moment."));
     }
 }

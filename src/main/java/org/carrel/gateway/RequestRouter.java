@@ -14,6 +14,7 @@ import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.KnownField;
@@ -155,7 +156,7 @@ final class RequestRouter {
         if (!(identity instanceof Known known))
             return errorPage(client, request, place, identity, new ProxyFailure.Unauthenticated(identity));
         if (!place.ownOrigin() && !mayShareOrigin(place.id(), known))
-            return errorPage(client, request, place, known, new ProxyFailure.Refused(403, UNTRUSTED));
+            return errorPage(client, request, place, known, new ProxyFailure.Refused(403, Message.plain(UNTRUSTED)));
         return proxy(client, request, place, known, Optional.empty(), false);
     }
 
@@ -205,7 +206,8 @@ final class RequestRouter {
                     known.principal().user(),
                     id,
                     client.peer.getHostAddress());
-            return errorPage(client, request, place, known, new ProxyFailure.Refused(403, violation.get()));
+            return errorPage(
+                    client, request, place, known, new ProxyFailure.Refused(403, Message.plain(violation.get())));
         }
         boolean isCarrelCredential =
                 known.authMethod() == AuthMethod.TOKEN || known.authMethod() == AuthMethod.PASSWORD;

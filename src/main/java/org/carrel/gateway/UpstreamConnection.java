@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.channels.NotYetConnectedException;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.gateway.SpliceAwareAllocator.Size;
 import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.BodyFraming;
@@ -74,7 +75,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
         void upstreamClosed(boolean headStarted);
 
         /// Called when the response is not valid HTTP.
-        void onInvalidResponse(String reason);
+        void onInvalidResponse(Message reason);
     }
 
     private final EventLoopContext loop;
@@ -167,7 +168,8 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
             ResponseListener broken = listener;
             context.close();
             if (broken != null)
-                broken.onInvalidResponse("The app's response is not valid HTTP: " + refused.reason() + ".");
+                broken.onInvalidResponse(Message.of(
+                        "proxy.invalid-response", "The app's response is not valid HTTP: {detail}.", refused.reason()));
         }
     }
 

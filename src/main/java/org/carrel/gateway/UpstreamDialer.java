@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.http.RequestId;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.text.Message;
 import org.carrel.peer.transport.SessionStreamHeader;
 import org.carrel.peer.transport.SessionStreamStatus;
 import org.carrel.peer.transport.StreamRefusedException;
@@ -62,7 +63,11 @@ final class UpstreamDialer {
         if (!held.hasCapacity()) {
             if (caller.waitsForRoom()) return;
             loop.parts.metrics.countRefusal(GatewayMetrics.Refusal.LIMIT);
-            caller.notConnected(new ProxyFailure.Refused(503, "this session has too many open connections"), null);
+            caller.notConnected(
+                    new ProxyFailure.Refused(
+                            503,
+                            Message.of("session.too-many-connections", "this session has too many open connections")),
+                    null);
             return;
         }
         held.connecting();
@@ -102,7 +107,7 @@ final class UpstreamDialer {
     /// decision, the gateway requests the lease again.
     private static ProxyFailure hindrance(SessionStreamStatus status) {
         return status == SessionStreamStatus.FULL
-                ? new ProxyFailure.Refused(503, status.message())
+                ? new ProxyFailure.Refused(503, Message.plain(status.message()))
                 : new ProxyFailure.NotResponding(false, status.message());
     }
 

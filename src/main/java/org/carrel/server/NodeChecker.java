@@ -7,6 +7,7 @@ import org.carrel.cluster.trust.Role;
 import org.carrel.config.Settings;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.config.catalog.FrameworkLauncher;
+import org.carrel.domain.text.Message;
 
 /// Checks this node on behalf of local commands. They run as root, which never reads the cluster's shared settings.
 record NodeChecker(AppServices apps) {
@@ -30,6 +31,7 @@ record NodeChecker(AppServices apps) {
                 apps.kinds.missingPackages(entry.app()).stream().map(FrameworkLauncher.MissingPackages::message);
         return new NodeCheck.AppCheck(
                 entry.app().id().value(),
-                Stream.concat(entry.problem().stream(), packages).toList());
+                Stream.concat(entry.problem().map(Message::text).stream(), packages)
+                        .toList());
     }
 }

@@ -3,6 +3,7 @@ package org.carrel.session;
 import java.util.Optional;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 
 /// Tracks where home directories are stored. A session that needs a home directory may start only on a node that can
 /// reach that directory.
@@ -18,7 +19,7 @@ public interface Homes {
 
     /// Returns the reason why the user's home directory prevents the session from starting on this node. For
     /// example, the directory is on another node or is being moved.
-    Optional<String> homeProblem(SessionKey key);
+    Optional<Message> homeProblem(SessionKey key);
 
     /// Runs an attempt to start a session, and prevents homes from being moved away in the meantime.
     <T> T withStartLock(SessionKey key, StartAttempt<T> attempt) throws InterruptedException;
@@ -39,7 +40,7 @@ public interface Homes {
         }
 
         @Override
-        public Optional<String> homeProblem(SessionKey key) {
+        public Optional<Message> homeProblem(SessionKey key) {
             return Optional.empty();
         }
 

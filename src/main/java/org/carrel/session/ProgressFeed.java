@@ -12,6 +12,7 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.text.Message;
 import org.carrel.session.Progress.Stage;
 
 /// Reports the progress of one starting session, which it derives from successive cluster views. The feed supports a
@@ -33,8 +34,10 @@ public final class ProgressFeed implements Feed<Progress> {
         while (!finished) {
             Optional<View> view = views.next(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
             if (view.isEmpty()) return Optional.empty();
-            Progress now =
-                    view.get().session(id).map(ProgressFeed::of).orElse(failed(new End.Lost("session not found")));
+            Progress now = view.get()
+                    .session(id)
+                    .map(ProgressFeed::of)
+                    .orElse(failed(End.Lost.because(Message.of("end.no-record", "session not found"))));
             if (last.isPresent() && last.get().equals(now)) continue;
             last = Optional.of(now);
             if (now.stage() == Stage.READY || now.stage() == Stage.FAILED) {

@@ -6,6 +6,7 @@ import org.carrel.domain.placement.ExpectedWait;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 
 /// The result of a request to start a session. Only a node's agent makes this decision.
 public sealed interface StartResult {
@@ -15,7 +16,7 @@ public sealed interface StartResult {
     record Existing(Session session) implements StartResult {}
 
     /// @param shortage a sentence that says which resource is lacking and how much is available
-    record Full(String shortage, Duration retryAfter) implements StartResult {}
+    record Full(Message shortage, Duration retryAfter) implements StartResult {}
 
     /// The request is queued, or is waiting for an unreachable node. To keep its position in the queue, the caller
     /// repeats the request with the same ticket.
@@ -33,5 +34,5 @@ public sealed interface StartResult {
 
     /// The session cannot start, for example because of an unknown app, an unsupported app kind or a full disk.
     /// @param reason a message that gives the cause and says what to do
-    record Impossible(String reason) implements StartResult {}
+    record Impossible(Message reason) implements StartResult {}
 }

@@ -5,6 +5,7 @@ import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 
 /// Starts users' sessions on any node that has capacity.
 public interface Starts {
@@ -23,7 +24,7 @@ public interface Starts {
     boolean isTooLarge(App app);
 
     /// Returns a message if no node has the engine that the app needs.
-    Optional<String> missingEngine(App app);
+    Optional<Message> missingEngine(App app);
 
     /// Returns whether another node can start the app. If so, a problem on this node does not concern users.
     boolean canStartElsewhere(App app);

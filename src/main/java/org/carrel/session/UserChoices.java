@@ -6,6 +6,8 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.OptionSet;
 import org.carrel.domain.app.Selection;
+import org.carrel.domain.text.InvalidInput;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 
@@ -27,8 +29,8 @@ public record UserChoices(EngineFilter engine) {
     /// engine allows together with the selected ones.
     /// @throws IllegalArgumentException if an option is not available; the message lists the valid options
     public Selection select(Principal principal, App app, Selection wanted) {
-        Optional<String> error = availableTo(principal, app).validationError(wanted);
-        if (error.isPresent()) throw new IllegalArgumentException(error.get());
+        Optional<Message> error = availableTo(principal, app).validationError(wanted);
+        if (error.isPresent()) throw new InvalidInput(error.get());
         return app.runsOnEngine() ? narrow(principal, app, wanted).options().defaults() : wanted;
     }
 

@@ -8,7 +8,7 @@ import { said } from "./said.js";
 import { personName } from "./whose.js";
 import { ago, at, t } from "./words.js";
 
-/** @typedef {{ id: string, app: string, state: string, lastActivity: string, error?: string }} Session */
+/** @typedef {{ id: string, app: string, state: string, lastActivity: string, error?: string, errorMessage?: import("./translate.js").Message }} Session */
 /** @typedef {{ user: string, name: string, role: string, status: string, sessions: Session[] }} Member */
 
 const REFRESH_MS = 5000;
@@ -79,7 +79,7 @@ function row(member) {
  * @param {Member} member
  * @param {Session} session
  */
-function sessionLine(member, { id, app, state, lastActivity, error }) {
+function sessionLine(member, { id, app, state, lastActivity, error, errorMessage }) {
   const shownState = state === "unreachable" ? "silent" : state;
   return h(
     "div",
@@ -93,7 +93,7 @@ function sessionLine(member, { id, app, state, lastActivity, error }) {
       state === "ready" && h("a.button.quiet", { href: `/join?session=${id}`, "aria-label": `${t("class.join")}: ${nameOf(member)}` }, t("class.join")),
       state !== "unreachable" && button("class.restart", member, () => restart(member, id)),
     ),
-    error !== undefined && h("p.remark", {}, state === "ended" ? said(error) : error),
+    error !== undefined && h("p.remark", {}, state === "ended" ? said(errorMessage ?? error) : error),
   );
 }
 

@@ -6,7 +6,7 @@ import { said } from "./said.js";
 import { ago, t } from "./words.js";
 
 /** @typedef {{ id: string, node: string, state: string, version?: number, since: string }} Process */
-/** @typedef {{ min: number, max: number, limit: number, problem?: string, processes: Process[] }} Scaling */
+/** @typedef {{ min: number, max: number, limit: number, problem?: string, problemMessage?: import("./translate.js").Message, processes: Process[] }} Scaling */
 
 const COLUMNS = ["state", "version", "node", "since", "log"];
 
@@ -22,7 +22,7 @@ export async function render(_app, page) {
   return [
     page.heading("processes.title", page.button("button.plain", "processes.change", () => rangeForm(path, scaling), t("processes.title"))),
     h("p.soft", {}, t("processes.range", { min, max })),
-    problem && h("p.warning", { key: "problem" }, t("processes.problem"), " ", said(problem)),
+    problem && h("p.warning", { key: "problem" }, t("processes.problem"), " ", said(scaling.problemMessage ?? problem)),
     processes.length > 0 ? table(processes) : h("p.empty", { key: "none" }, t("processes.none")),
   ];
 }

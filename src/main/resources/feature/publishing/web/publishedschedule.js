@@ -37,7 +37,7 @@ export async function render(app, page) {
   return [
     page.heading("schedule.title", h("div.row", {}, actions)),
     h("p", {}, schedule ? describe(schedule) : t("schedule.none"), " ", next && h("span.soft", {}, t("schedule.next", { time: at(next) }))),
-    problem && h("p.warning", { key: "problem" }, said(problem)),
+    problem && h("p.warning", { key: "problem" }, said(info.problemMessage ?? problem)),
     runs.length > 0 && runTable(app, showsAll ? runs : runs.slice(0, RUNS_SHOWN), page),
     h(
       "div.row.between",
@@ -117,7 +117,7 @@ async function showLog(path, time) {
   while (box.open) {
     try {
       const { run, lines } = await get(path, 404);
-      fill(status, chip(run), run.interruptions > 0 && h("span.cause", {}, t("schedule.interrupted")), run.error && h("span.cause", {}, said(run.error)));
+      fill(status, chip(run), run.interruptions > 0 && h("span.cause", {}, t("schedule.interrupted")), run.error && h("span.cause", {}, said(run.errorMessage ?? run.error)));
       fill(log, lines.join("\n"));
       if (run.state !== "running") return;
     } catch (error) {

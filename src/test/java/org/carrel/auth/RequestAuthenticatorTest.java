@@ -19,6 +19,7 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.Stores;
@@ -229,25 +230,41 @@ class RequestAuthenticatorTest {
         TestRequest post = signedIn(TestRequest.post("/api/v1/sessions")).as("ada");
         String token = auth.csrf().tokenFor(post);
         TestRequest meant = post.with("Origin", "http://localhost:8080").with(ApiProtocol.CSRF_HEADER, token);
-        assertThat(auth.csrf().checkRequest(meant.json("{}"))).isEmpty();
-        assertThat(auth.csrf().checkRequest(meant)).as("no body").isEmpty();
-        assertThat(auth.csrf().checkRequest(meant.body("text/plain", "{}"))).isPresent();
-        assertThat(auth.csrf().checkRequest(meant.body("multipart/form-data; boundary=x", "{}")))
+        assertThat(auth.csrf().checkRequest(meant.json("{}")).map(Message::text))
+                .isEmpty();
+        assertThat(auth.csrf().checkRequest(meant).map(Message::text))
+                .as("no body")
+                .isEmpty();
+        assertThat(auth.csrf().checkRequest(meant.body("text/plain", "{}")).map(Message::text))
                 .isPresent();
-        assertThat(auth.csrf().checkRequest(meant.with("Content-Length", "3")))
+        assertThat(auth.csrf()
+                        .checkRequest(meant.body("multipart/form-data; boundary=x", "{}"))
+                        .map(Message::text))
+                .isPresent();
+        assertThat(auth.csrf().checkRequest(meant.with("Content-Length", "3")).map(Message::text))
                 .as("no type")
                 .isPresent();
-        assertThat(auth.csrf().checkRequest(meant.with("Sec-Fetch-Site", "same-site")))
+        assertThat(auth.csrf()
+                        .checkRequest(meant.with("Sec-Fetch-Site", "same-site"))
+                        .map(Message::text))
                 .isPresent();
-        assertThat(auth.csrf().checkRequest(post.with("Origin", "http://localhost:8080")))
+        assertThat(auth.csrf()
+                        .checkRequest(post.with("Origin", "http://localhost:8080"))
+                        .map(Message::text))
                 .isPresent();
-        assertThat(auth.csrf().checkRequest(post.with(ApiProtocol.CSRF_HEADER, token)))
+        assertThat(auth.csrf()
+                        .checkRequest(post.with(ApiProtocol.CSRF_HEADER, token))
+                        .map(Message::text))
                 .isPresent();
-        assertThat(auth.csrf().checkRequest(meant.with("Origin", "http://localhost:8080")))
+        assertThat(auth.csrf()
+                        .checkRequest(meant.with("Origin", "http://localhost:8080"))
+                        .map(Message::text))
                 .as("two")
                 .isPresent();
         for (String origin : List.of("null", "http://localhost", "http://localhost:8081", "https://localhost:8080"))
-            assertThat(auth.csrf().checkRequest(post.with("Origin", origin).with(ApiProtocol.CSRF_HEADER, token)))
+            assertThat(auth.csrf()
+                            .checkRequest(post.with("Origin", origin).with(ApiProtocol.CSRF_HEADER, token))
+                            .map(Message::text))
                     .as(origin)
                     .isPresent();
     }
@@ -258,14 +275,15 @@ class RequestAuthenticatorTest {
         TestRequest other = signedIn(TestRequest.post("/")).as("ada").with("Origin", "http://localhost:8080");
         assertThat(auth.csrf()
                         .checkRequest(
-                                other.with(ApiProtocol.CSRF_HEADER, auth.csrf().tokenFor(one))))
+                                other.with(ApiProtocol.CSRF_HEADER, auth.csrf().tokenFor(one)))
+                        .map(Message::text))
                 .isPresent();
     }
 
     @Test
     void bearer_token_requests_need_no_csrf_token() {
         TestRequest request = TestRequest.post("/").by(accounts.get(ADA).principal(), AuthMethod.TOKEN);
-        assertThat(auth.csrf().checkRequest(request)).isEmpty();
+        assertThat(auth.csrf().checkRequest(request).map(Message::text)).isEmpty();
     }
 
     private TestRequest signedIn(TestRequest request) {

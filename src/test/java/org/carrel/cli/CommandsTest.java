@@ -49,6 +49,7 @@ import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.notices.Notice;
@@ -670,7 +671,9 @@ class CommandsTest {
         server.fixture.agent.waitForEngine(
                 id,
                 new QueueStatus(
-                        "All GPUs are in use.", OptionalInt.of(2), Optional.of(Instant.parse("2100-01-01T00:00:00Z"))));
+                        Message.plain("All GPUs are in use."),
+                        OptionalInt.of(2),
+                        Optional.of(Instant.parse("2100-01-01T00:00:00Z"))));
         Await.until("the wait", () -> errors().contains("carrel stop " + id));
         assertThat(errors()).contains("All GPUs are in use. Place in the queue: 3. Estimated start: in ");
         server.fixture.agent.endFeeds();
@@ -698,8 +701,8 @@ class CommandsTest {
 
     @Test
     void a_start_that_waits_for_an_unreachable_home_suggests_the_replica() throws Exception {
-        server.fixture.agent.waiting =
-                new org.carrel.domain.placement.PlacementStage.HomeUnavailable(new NodeName("n7"), "does not answer");
+        server.fixture.agent.waiting = new org.carrel.domain.placement.PlacementStage.HomeUnavailable(
+                new NodeName("n7"), Message.plain("does not answer"));
         CompletableFuture<Integer> starting =
                 CompletableFuture.supplyAsync(() -> run("start", "faithful", "--queue", "--no-wait"));
         Await.until("it is said", () -> errors().contains("your files are on n7"));
@@ -760,7 +763,8 @@ class CommandsTest {
     void a_failed_start_exits_with_1_and_shows_the_cause_and_last_lines() throws Exception {
         CompletableFuture<Integer> starting = CompletableFuture.supplyAsync(() -> run("start", "faithful"));
         Await.until("the session is there", () -> errors().contains("Reserved resources for the session."));
-        server.fixture.agent.end(onlySession(), new End.Failed("it crashed", List.of("Error in library(x)")));
+        server.fixture.agent.end(
+                onlySession(), new End.Failed(Message.plain("it crashed"), List.of("Error in library(x)")));
         assertThat(starting.get()).isEqualTo(1);
         assertThat(errors()).contains("The session failed to start: it crashed").contains("    Error in library(x)");
         assertThat(output()).isEmpty();

@@ -52,6 +52,8 @@ final class NodeMessageFacts {
             addValue(subject, type.getReferencedType(), false);
             return;
         }
+        // The parts of a message are messages again.
+        if (subject.endsWith(".parts.*") && type.getRawClass().getSimpleName().equals("Message")) return;
         String name = nameOf(type);
         // A reader takes a missing number or boolean as 0 or false, so such a field can be added.
         facts.add(new InterfaceFact(subject, name, mandatory && !type.isPrimitive(), mandatory));

@@ -65,7 +65,8 @@ final class RestFacts {
                 (schema.path("type").asText("any") + " " + schema.path("format").asText()).strip();
         facts.add(new InterfaceFact(subject, type, mandatory && inRequest, mandatory && !inRequest));
         if (schema.has("items")) addSchema(subject + "[]", schema.get("items"), inRequest, false);
-        if (schema.path("additionalProperties").isObject())
+        // The parts of a message are messages again.
+        if (schema.path("additionalProperties").isObject() && !subject.endsWith("Message.parts"))
             addSchema(subject + ".*", schema.get("additionalProperties"), inRequest, false);
         for (Map.Entry<String, JsonNode> field : schema.path("properties").properties()) {
             boolean listed = schema.path("required")

@@ -23,6 +23,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.FrameworkHints;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -266,10 +267,12 @@ class LiveAppCatalogTest {
     void a_changed_app_is_checked_for_problems_immediately() throws Exception {
         fixture().file("apps: {tool: {kind: web, title: One}}");
         LiveAppCatalog catalog = open(app -> Optional.of(app.title()));
-        assertThat(catalog.entries().getFirst().problem()).hasValue("One");
+        assertThat(catalog.entries().getFirst().problem().map(Message::text))
+                .hasValue(Message.plain("One").text());
         fixture().file("apps: {tool: {kind: web, title: Two}}");
         catalog.reload();
-        assertThat(catalog.entries().getFirst().problem()).hasValue("Two");
+        assertThat(catalog.entries().getFirst().problem().map(Message::text))
+                .hasValue(Message.plain("Two").text());
     }
 
     /// A check can be slow, for example when it queries R's packages on a busy machine.
@@ -286,7 +289,7 @@ class LiveAppCatalogTest {
         });
         Thread first = Thread.ofPlatform().start(catalog::entries);
         looking.await();
-        assertThat(catalog.entries().getFirst().problem()).isEmpty();
+        assertThat(catalog.entries().getFirst().problem().map(Message::text)).isEmpty();
         first.join();
     }
 
@@ -295,11 +298,14 @@ class LiveAppCatalogTest {
         fixture().file("apps: {tool: {kind: web}}");
         AtomicInteger asked = new AtomicInteger();
         LiveAppCatalog catalog = open(app -> Optional.of("no R, asked " + asked.incrementAndGet()));
-        assertThat(catalog.entries().getFirst().problem()).hasValue("no R, asked 1");
+        assertThat(catalog.entries().getFirst().problem().map(Message::text))
+                .hasValue(Message.plain("no R, asked 1").text());
         now = now.plus(Duration.ofSeconds(29));
-        assertThat(catalog.find(new AppId("tool")).orElseThrow().problem()).hasValue("no R, asked 1");
+        assertThat(catalog.find(new AppId("tool")).orElseThrow().problem().map(Message::text))
+                .hasValue(Message.plain("no R, asked 1").text());
         now = now.plus(Duration.ofSeconds(2));
-        assertThat(catalog.entries().getFirst().problem()).hasValue("no R, asked 2");
+        assertThat(catalog.entries().getFirst().problem().map(Message::text))
+                .hasValue(Message.plain("no R, asked 2").text());
     }
 
     @Test

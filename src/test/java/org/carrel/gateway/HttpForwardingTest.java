@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.text.Message;
 import org.carrel.gateway.support.Backend;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
@@ -427,7 +428,7 @@ class HttpForwardingTest {
             assertThat(client.exchange(stage.get("/")).status()).isEqualTo(502);
             assertThat(stage.failedRequests().getFirst().reason())
                     .isEqualTo(new ProxyFailure.ConnectionClosed(
-                            "The app closed the connection without sending a response."));
+                            Message.plain("The app closed the connection without sending a response.")));
             assertThat(client.exchange(stage.get("/")).status())
                     .as("the connection goes on")
                     .isEqualTo(502);

@@ -150,7 +150,7 @@ class ServiceTrafficTest {
             assertThat(stage.failedRequests().getLast().reason())
                     .isInstanceOfSatisfying(
                             ProxyFailure.Refused.class,
-                            refusal -> assertThat(refusal.reason()).contains("failed to respond"));
+                            refusal -> assertThat(refusal.reason().text()).contains("failed to respond"));
             assertThat(one.connections() + two.connections()).isEqualTo(2);
         }
     }

@@ -110,7 +110,8 @@ public final class MemoryControlChecks {
         return accounting
                 .memoryCounters(workload.handle())
                 .explainKill(List.of(before), Instant.EPOCH)
-                .cause();
+                .cause()
+                .text();
     }
 
     private void assertIntact(Workload workload) throws Exception {

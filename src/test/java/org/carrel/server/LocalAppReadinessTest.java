@@ -14,6 +14,7 @@ import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.placement.AppReadiness;
+import org.carrel.domain.text.Message;
 import org.junit.jupiter.api.Test;
 
 class LocalAppReadinessTest {
@@ -61,7 +62,7 @@ class LocalAppReadinessTest {
 
     @Test
     void a_known_problem_outweighs_a_guess() {
-        assertThat(readiness.refresh(List.of(new AppCatalog.Entry(APP, Optional.of("no R")))))
+        assertThat(readiness.refresh(List.of(new AppCatalog.Entry(APP, Optional.of(Message.plain("no R"))))))
                 .isEmpty();
         assertThat(readiness.unready()).containsEntry(APP.id(), AppReadiness.CANNOT_START);
     }

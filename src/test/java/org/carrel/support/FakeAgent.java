@@ -52,6 +52,7 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.Progress;
@@ -128,7 +129,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     }
 
     public synchronized void offer(App app, Optional<String> problem) {
-        entries.add(new Entry(app, problem));
+        entries.add(new Entry(app, problem.map(Message::plain)));
     }
 
     public synchronized void redefine(App app) {
@@ -270,7 +271,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     public StartResult start(SessionRequest start) {
         requests.add(start);
         String problem = impossible;
-        if (problem != null && start.on().isPresent()) return new StartResult.Impossible(problem);
+        if (problem != null && start.on().isPresent()) return new StartResult.Impossible(Message.plain(problem));
         if (rules != GroupRules.NONE) {
             Optional<StartResult> no = limited(start);
             if (no.isPresent()) return no.get();
@@ -296,7 +297,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     }
 
     @Override
-    public Optional<String> missingEngine(App app) {
+    public Optional<Message> missingEngine(App app) {
         return Optional.empty();
     }
 
@@ -329,12 +330,13 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
                     && view.unreachableSince(session).isEmpty()) return new StartResult.Existing(session);
         if (draining) return new StartResult.Draining();
         Optional<Entry> entry = find(key.app());
-        if (entry.isEmpty()) return new StartResult.Impossible("no such app here");
+        if (entry.isEmpty()) return new StartResult.Impossible(Message.plain("no such app here"));
         if (entry.get().problem().isPresent())
             return new StartResult.Impossible(entry.get().problem().get());
         long live = live();
         if (live >= capacity)
-            return new StartResult.Full("all " + capacity + " places are taken; stop one", Duration.ofSeconds(30));
+            return new StartResult.Full(
+                    Message.plain("all " + capacity + " places are taken; stop one"), Duration.ofSeconds(30));
         App app = entry.get().app();
         SessionState reserved = new SessionState.Reserved(now.plusSeconds(60), 0);
         Session session = new Session(nextId(), key, app.kind(), app.demand(), NODE, now, reserved)
@@ -386,7 +388,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
     @Override
     public synchronized SharingAnswer share(SessionId id, UserId by, SharingChange wanted) {
         Session session = sessions.get(id);
-        if (session == null) return new SharingAnswer.Refused("there is no such session any more");
+        if (session == null) return new SharingAnswer.Refused(Message.plain("there is no such session any more"));
         return switch (session.sharing().on(withAppRules(id, wanted), by, session.owner(), now)) {
             case Sharing.Outcome.Refused(var reason) -> new SharingAnswer.Refused(reason);
             case Sharing.Outcome.Changed(var next) -> {

@@ -20,6 +20,7 @@ import org.carrel.config.Settings;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher;
@@ -113,11 +114,11 @@ public final class FakeBatchEngine implements Feature, EngineProvider, EngineSch
     }
 
     @Override
-    public Optional<String> refusal(UserId user, App app) {
+    public Optional<Message> refusal(UserId user, App app) {
         boolean isRefused = queue(app).equals("closed")
                 || queue(app).equals("short")
                         && (app.demand().gpus() > 0 || !user.value().equals("ada"));
-        return isRefused ? Optional.of("not allowed") : Optional.empty();
+        return isRefused ? Optional.of(Message.plain("not allowed")) : Optional.empty();
     }
 
     private static String queue(App app) {
@@ -149,7 +150,7 @@ public final class FakeBatchEngine implements Feature, EngineProvider, EngineSch
 
     @Override
     public Optional<Launcher.WorkloadStatus> status(SessionId id) {
-        return Optional.of(new Launcher.WorkloadStatus.Waiting(QueueStatus.of("the machines are busy")));
+        return Optional.of(new Launcher.WorkloadStatus.Waiting(QueueStatus.of(Message.plain("the machines are busy"))));
     }
 
     @Override

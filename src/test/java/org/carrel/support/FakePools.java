@@ -15,6 +15,7 @@ import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.machine.Generation;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.SlotToken;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.model.EngineGuarantees;
@@ -122,7 +123,7 @@ public final class FakePools implements Pools {
                 refill();
                 return new Wanted.Given(present(given));
             }
-        return new Wanted.Waiting(1, "all machines are in use");
+        return new Wanted.Waiting(1, Message.plain("all machines are in use"));
     }
 
     private static SlotState assigned(SlotState.Ready ready, UserId user) {

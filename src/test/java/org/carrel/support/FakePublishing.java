@@ -11,6 +11,7 @@ import org.carrel.auth.identity.Accounts;
 import org.carrel.domain.Digest;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.app.Visitors;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.accounts.ListedAccounts;
@@ -84,7 +85,7 @@ public class FakePublishing implements Publishing {
                 app.history().nextTime(FakeAgent.NOW),
                 activates,
                 Optional.empty(),
-                new Deployment.Outcome(Deployment.State.SUCCEEDED, "", Optional.of(DIGEST)));
+                new Deployment.Outcome(Deployment.State.SUCCEEDED, Message.EMPTY, Optional.of(DIGEST)));
         save(record.with(app.history().with(deployment)));
         return deployment;
     }

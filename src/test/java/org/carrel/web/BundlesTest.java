@@ -6,11 +6,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,11 +15,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.audit.Audit;
-import org.carrel.domain.idle.ActivitySignals;
-import org.carrel.domain.idle.IdleDecision;
-import org.carrel.domain.idle.IdlePolicy;
-import org.carrel.domain.idle.IdleVerdict;
-import org.carrel.domain.session.End;
 import org.junit.jupiter.api.Test;
 
 /// Verifies that the message bundles of all languages are complete and contain no unused messages.
@@ -66,7 +58,7 @@ class BundlesTest {
     @Test
     void every_section_is_in_exactly_one_file() {
         for (String language : read("languages").keySet())
-            assertThat(parts().flatMap(part -> sections(read(language + part)).stream()))
+            assertThat(pageParts().flatMap(part -> sections(read(language + part)).stream()))
                     .as(language)
                     .doesNotHaveDuplicates();
     }
@@ -180,33 +172,6 @@ class BundlesTest {
         });
     }
 
-    /// Pages look up server messages by their English text.
-    @Test
-    void every_session_end_reason_has_a_translation() {
-        IdlePolicy brief = new IdlePolicy(Optional.empty(), Duration.ZERO, Optional.of(Duration.ofHours(1)));
-        Duration day = Duration.ofDays(1);
-        Stream<IdleVerdict> idle = Stream.of(0, 1, 2)
-                .map(pages -> IdleDecision.decide(
-                        IdlePolicy.DEFAULT, new ActivitySignals(day, day, pages, false, 0), Instant.EPOCH));
-        IdleVerdict old = IdleDecision.decide(brief, new ActivitySignals(day, day, 0, false, 0), Instant.EPOCH);
-        Stream<String> sentences = Stream.concat(
-                        Stream.concat(idle, Stream.of(old)).map(verdict -> new End.Idle(verdict.reason())),
-                        Stream.of(
-                                new End.Stopped("ada"),
-                                new End.Exited(0, List.of()),
-                                new End.Exited(1, List.of()),
-                                new End.Exited(137, List.of()),
-                                new End.Lost("the session's process disappeared unexpectedly")))
-                .map(End::sentence);
-        List<Pattern> known = english.keySet().stream()
-                .filter(key -> key.startsWith("said."))
-                .map(key -> Pattern.compile(("\\Q" + key.substring(5) + "\\E").replaceAll("\\{\\w+}", "\\\\E.+\\\\Q")))
-                .toList();
-        assertThat(sentences)
-                .allSatisfy(sentence -> assertThat(known)
-                        .anyMatch(each -> each.matcher(sentence).matches()));
-    }
-
     @Test
     void every_key_is_used() {
         Set<String> used = new TreeSet<>();
@@ -218,7 +183,7 @@ class BundlesTest {
         findAll(TOOLBAR_KEY, toolbarScripts()).forEach(key -> used.add("bar." + key));
         List<String> idle = english.keySet().stream()
                 // Other tests cover these keys.
-                .filter(key -> !key.startsWith("visit.") && !key.startsWith("said") && !key.startsWith("engine."))
+                .filter(key -> !key.startsWith("visit."))
                 .filter(key -> !key.startsWith("disk.banner."))
                 .filter(key -> !used.contains(key) && !used.contains(stem(key)))
                 .filter(key -> starts.stream().noneMatch(key::startsWith))
@@ -249,12 +214,18 @@ class BundlesTest {
 
     private static Map<String, String> bundle(String language) {
         Map<String, String> messages = new TreeMap<>();
-        parts().forEach(part -> messages.putAll(read(language + part)));
+        pageParts().forEach(part -> messages.putAll(read(language + part)));
+        // TranslationsTest checks the server's messages.
+        messages.keySet().removeIf(key -> key.startsWith("said-"));
         return messages;
     }
 
     private static Stream<String> parts() {
-        return Stream.concat(Stream.of("", SERVER, ENGINE), PAGE_PARTS.stream());
+        return Stream.concat(Stream.of(SERVER, ENGINE), pageParts());
+    }
+
+    private static Stream<String> pageParts() {
+        return Stream.concat(Stream.of(""), PAGE_PARTS.stream());
     }
 
     static Map<String, String> read(String name) {

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.carrel.api.ProgressInfo;
 import org.carrel.api.QueueInfo;
 import org.carrel.base.json.Json;
+import org.carrel.domain.DurationFormat;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.PlacementStage;
@@ -44,6 +45,7 @@ import org.carrel.domain.quota.LimitScope;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Termination;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.support.Chromium;
@@ -120,7 +122,7 @@ class PagesInBrowserTest {
         page = console.watch(context).newPage();
         context.onRequestFailed(it -> {
             // Pages load some scripts lazily, and a test may have navigated away by then.
-            boolean late = it.url().contains("said.js") || it.url().endsWith("/sentences.js");
+            boolean late = it.url().contains("said.js") || it.url().endsWith("/translate.js");
 
             boolean left = it.url().contains(".js") && "net::ERR_ABORTED".equals(it.failure());
             if (it.url().contains("/web/") && !late && !left) console.add("not loaded: " + it.url());
@@ -195,7 +197,7 @@ class PagesInBrowserTest {
     void the_pages_explain_a_wait_for_an_engine_and_the_reason_of_an_end() {
         portal.hasEngines = true;
         QueueInfo queue =
-                new QueueInfo("All <b>GPUs</b> are in use.", 2, Instant.now().plusSeconds(5400));
+                new QueueInfo("All <b>GPUs</b> are in use.", 2, Instant.now().plusSeconds(5400), null);
         Map<String, Object> waiting = Map.of(
                 "id",
                 "q".repeat(16),
@@ -226,7 +228,7 @@ class PagesInBrowserTest {
 
         page.navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) > 0);
-        portal.emit(WAITING, "progress", new ProgressInfo("waiting", 0, null, null, null, queue));
+        portal.emit(WAITING, "progress", new ProgressInfo("waiting", 0, null, null, null, queue, null));
         assertThat(page.locator(".queue p")).containsText(new String[] {
             queue.reason(), "Place in the queue: 3.", "Estimated start:", "You can close this page."
         });
@@ -235,8 +237,9 @@ class PagesInBrowserTest {
         portal.progress("answering", 0, null, null);
         assertThat(page.locator(".queue")).hasCount(0);
         assertThat(page.locator("progress")).isVisible();
-        End end = new Termination(Termination.Cause.EVICTION, "The disk is full.").toEnd(true, List.of());
-        portal.progress("failed", 0, end.sentence(), null);
+        End end =
+                new Termination(Termination.Cause.EVICTION, Message.plain("The disk is full.")).toEnd(true, List.of());
+        portal.progress("failed", 0, end.message(), null);
         assertThat(page.locator(".cause"))
                 .hasText("The cluster evicted the session. Start the session again. Details: The disk is full.");
     }
@@ -265,7 +268,7 @@ class PagesInBrowserTest {
     void a_failed_start_shows_the_cause_the_last_log_lines_and_a_retry_link() {
         page.navigate(portal.url("/app/faithful"));
         await(() -> portal.listeners(WAITING) > 0);
-        portal.progress("failed", 0, "the process exited with status 1", List.of("no package called <b>sf</b>"));
+        portal.progress("failed", 0, PortalSampleData.CRASH, List.of("no package called <b>sf</b>"));
         assertThat(page.locator("h1")).hasText("Old Faithful failed to start");
         assertThat(page.locator(".cause")).hasText("The app crashed (exit status 1).");
         assertThat(page.locator("pre.log")).hasText("no package called <b>sf</b>");
@@ -625,9 +628,7 @@ class PagesInBrowserTest {
         String link = "detail => document.dispatchEvent(new CustomEvent('carrel:link', { detail }))";
         page.evaluate(link, Map.of("state", "gone", "reason", "error: boom"));
         assertToolbarAccessible("[data-act=copy]");
-        publishState(
-                portal,
-                portal.samples.toolbarState("ended", null).replaceFirst("stopped because[^\"]*", "stopped by ada"));
+        publishState(portal, portal.samples.toolbarState(new End.Stopped("ada")));
         assertToolbarAccessible("[data-act=again]");
         assertThat(page.locator("#why")).hasText("Stopped by you.");
     }
@@ -726,16 +727,15 @@ class PagesInBrowserTest {
         });
         page.addInitScript(RECORD_TOOLBAR);
         open("/ended");
-        portal.toolbarState = portal.samples
-                .toolbarState("ended", null)
-                .replaceFirst("stopped because[^\"]*", "lost: the cluster evicted the session");
+        portal.toolbarState = portal.samples.toolbarState(
+                new Termination(Termination.Cause.EVICTION, Message.EMPTY).toEnd(true, List.of()));
         page.navigate(portal.url(SESSION));
         assertThat(page.locator("#why")).isVisible();
         assertThat(loaded).containsExactlyInAnyOrder("en.json", "en.said.json");
 
         portal.toolbarState = portal.toolbarState.replaceFirst("\\{", "{\"onEngine\":true,");
         page.reload();
-        assertThat(page.locator("#why")).hasText("The cluster evicted the session.");
+        assertThat(page.locator("#why")).hasText("The cluster evicted the session. Start the session again.");
     }
 
     @Test
@@ -855,24 +855,25 @@ class PagesInBrowserTest {
         open("/account");
         AppId app = new AppId("faithful");
         Limit limit = new Limit(new LimitScope.OfUserInApp(new UserId("ada"), app), 2);
-        List<String> sentences = List.of(
-                new QuotaExceeded.Sessions(limit, 2).sentence(),
-                new PlacementStage.AtLimit(limit, 3).sentence(),
-                new PlacementStage.HomeUnavailable(new NodeName("n2"), "does not have faithful").sentence(),
-                new End.Idle(
-                                "the session has been idle for 2 d; RStudio will restore your R objects the next time you start it")
-                        .sentence(),
-                // Version 0.1 stored this wording.
-                new End.Idle("nobody has used it for 2 d; RStudio keeps your objects for the next start").sentence(),
-                End.Stopped.withReason("admin", "try again; later.").sentence(),
-                new End.Stopped("ada").sentence(),
-                new End.Stopped("the end of the demo").sentence(),
-                "the home directory of ada is already on n2",
-                "This link has expired or was revoked; ask for a new link.");
+        Message idle = Message.of("end.idle", "idle for {time}", DurationFormat.message(Duration.ofDays(2)));
+        List<Object> sentences = List.of(
+                new QuotaExceeded.Sessions(limit, 2).message(),
+                new PlacementStage.AtLimit(limit, 3).message(),
+                new PlacementStage.HomeUnavailable(new NodeName("n2"), Message.of("server.lacks-app", "{app}", app))
+                        .message(),
+                End.Idle.because(idle.then(Message.of("rstudio.restores", "reworded")))
+                        .message(),
+                End.Stopped.withReason("admin", "try again; <b>{who}</b> $&").message(),
+                new End.Stopped("ada").message(),
+                Message.of("password.too-short", "{count}", 12),
+                // Other versions send no key, an unknown key, or other values.
+                "stopped by ada",
+                Message.of("end.newer", "an unknown key"),
+                Message.of("end.stopped", "stopped by {user}", "ben"));
         String translate = """
-                sentences => import('/web/said.js').then(({ translated }) =>
-                  sentences.map((each) => translated(each, 'Old Faithful')).join('\\n'))""";
-        assertThat(page.evaluate(translate, sentences)).isEqualTo("""
+                sentences => import('/web/said.js').then(({ said }) =>
+                  JSON.parse(sentences).map((each) => said(each, 'Old Faithful').textContent).join('\\n'))""";
+        assertThat(page.evaluate(translate, Json.text(sentences))).isEqualTo("""
                 Vous avez droit à 2 sessions de Old Faithful à la fois et en avez déjà 2. Arrêtez-en une, ou \
                 demandez une hausse à un administrateur.
                 Vous avez atteint votre limite de 2 sessions de Old Faithful. Votre session démarrera dès qu’une \
@@ -881,13 +882,12 @@ class PagesInBrowserTest {
                 possible.
                 Arrêtée car la session est restée inactive pendant 2 j. RStudio restaurera vos objets R au prochain \
                 démarrage.
-                Arrêtée car la session est restée inactive pendant 2 j. RStudio restaurera vos objets R au prochain \
-                démarrage.
-                Arrêtée par admin : « try again; later. »
+                Arrêtée par admin : « try again; <b>{who}</b> $& »
                 Arrêtée par vous.
-                Arrêtée à la fin de la démo.
-                Les fichiers de ada sont déjà sur n2.
-                Ce lien a expiré ou a été révoqué. Demandez-en un nouveau à la personne qui vous l’a envoyé.""");
+                Le mot de passe est trop court. Utilisez au moins 12 caractères.
+                stopped by ada
+                an unknown key
+                stopped by ben""");
     }
 
     @Test

@@ -25,6 +25,9 @@ import org.carrel.api.TokenInfo;
 import org.carrel.api.TroubleInfo;
 import org.carrel.base.json.Json;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.placement.PlacementStage;
+import org.carrel.domain.session.End;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.fronts.web.ConnectionInfo;
 import org.carrel.feature.homes.service.ReplicaService;
@@ -40,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The sample data that [PortalStandIn] serves, which describes a small lab on a working day.
 final class PortalSampleData {
+    static final Message CRASH = End.Exited.how(1);
+
     private static final long MIB = 1L << 20;
     private final Instant now = Instant.now();
     /// The signed-in user.
@@ -91,6 +96,7 @@ final class PortalSampleData {
                         "Maps and series",
                         null,
                         null,
+                        null,
                         null));
     }
 
@@ -112,6 +118,7 @@ final class PortalSampleData {
                 null,
                 typicalStartMs,
                 category,
+                null,
                 null,
                 null,
                 null);
@@ -178,6 +185,7 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -226,6 +234,7 @@ final class PortalSampleData {
                 ready ? now.plus(Duration.ofMinutes(minutesLeft)) : null,
                 null,
                 state.equals("reserved") ? 0 : null,
+                null,
                 null,
                 null,
                 null,
@@ -319,7 +328,7 @@ final class PortalSampleData {
         if (older)
             return new AuditInfo(
                     List.of(new AuditEntryInfo(
-                            now.minusSeconds(90), "n1", "of-a-newer-version", "ben", "ok", Map.of())),
+                            now.minusSeconds(90), "n1", "of-a-newer-version", "ben", "ok", Map.of(), null)),
                     null,
                     List.of());
         return new AuditInfo(
@@ -330,16 +339,18 @@ final class PortalSampleData {
                                 "notice",
                                 "carrel",
                                 "ok",
-                                Map.of("text", "<b>" + "long".repeat(70) + "</b>")),
+                                Map.of("text", "<b>" + "long".repeat(70) + "</b>"),
+                                null),
                         new AuditEntryInfo(
                                 now.minusSeconds(30),
                                 "n2",
                                 "sign-in",
                                 null,
                                 "wrong",
-                                Map.of("from", "2001:db8:0:0:0:0:0:7")),
+                                Map.of("from", "2001:db8:0:0:0:0:0:7"),
+                                null),
                         new AuditEntryInfo(
-                                now.minusSeconds(60), "n1", "node-drain", "ada", "off", Map.of("node", "n2"))),
+                                now.minusSeconds(60), "n1", "node-drain", "ada", "off", Map.of("node", "n2"), null)),
                 "mark",
                 List.of("n3"));
     }
@@ -368,7 +379,7 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
-                "the process exited with status 1",
+                CRASH.text(),
                 null,
                 null,
                 null,
@@ -388,7 +399,8 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
-                null);
+                null,
+                CRASH);
     }
 
     private static List<Double> cpu(boolean quiet) {
@@ -575,7 +587,7 @@ final class PortalSampleData {
                 "appTitle",
                 "Old Faithful",
                 "sentence",
-                "the process exited with status 1",
+                CRASH,
                 "lastLines",
                 List.of("Listening on 127.0.0.1:40211", "Error in eval(expr) : object 'stations' not found"),
                 "startUrl",
@@ -598,8 +610,6 @@ final class PortalSampleData {
                 "n1 runs 40 of at most 40 sessions. Stop one of yours, or try again when somebody has left.",
                 "nextUrl",
                 "",
-                "nextText",
-                "Try again",
                 "retryAfterSeconds",
                 30);
     }
@@ -610,7 +620,9 @@ final class PortalSampleData {
         facts.put("kind", "home-away");
         facts.put(
                 "text",
-                "your files are on n3, which is not responding; your session will start on that server as soon as possible");
+                new PlacementStage.HomeUnavailable(
+                                new NodeName("n3"), Message.of("server.unreachable", "is not responding"))
+                        .message());
         facts.put(
                 "waits",
                 Map.of("eventsUrl", "/api/v1/tickets/desk/events", "ticketUrl", "/tickets/desk", "user", "ada"));
@@ -640,9 +652,7 @@ final class PortalSampleData {
                 "text",
                 "No page has this address.",
                 "nextUrl",
-                "/",
-                "nextText",
-                "Home");
+                "/");
     }
 
     /// Returns the sign-in page data for a user who was rejected by one of two identity providers.
@@ -710,6 +720,11 @@ final class PortalSampleData {
     /// Returns the JSON state that the toolbar displays for a session.
     String toolbarState(String state, Duration untilStop) {
         return toolbarState(state, untilStop, List.of());
+    }
+
+    String toolbarState(End end) {
+        String reason = Json.text(end.sentence()) + ",\"reasonMessage\":" + Json.text(end.message());
+        return toolbarState("ended", null).replace("\"stopped because nobody used it for 2 h\"", reason);
     }
 
     /// @param notices the announcements to all users

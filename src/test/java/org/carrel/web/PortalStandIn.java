@@ -25,6 +25,7 @@ import org.carrel.api.ProgressInfo;
 import org.carrel.api.SessionInfo;
 import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.pools.web.MachineInfo;
 import org.carrel.feature.pools.web.PoolsInfo;
 
@@ -326,11 +327,18 @@ final class PortalStandIn implements AutoCloseable {
     }
 
     /// Sends a start progress event to the wait page.
-    void progress(String stage, int ahead, String sentence, List<String> log) {
+    void progress(String stage, int ahead, Message sentence, List<String> log) {
         emit(
                 "/api/v1/sessions/" + SLOW + "/events",
                 "progress",
-                new ProgressInfo(stage, ahead, stage.equals("fetching") ? 43 : null, sentence, log, null));
+                new ProgressInfo(
+                        stage,
+                        ahead,
+                        stage.equals("fetching") ? 43 : null,
+                        sentence == null ? null : sentence.text(),
+                        log,
+                        null,
+                        sentence));
     }
 
     @Override

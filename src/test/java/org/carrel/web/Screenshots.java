@@ -89,7 +89,7 @@ final class Screenshots {
             portal.progress(
                     "failed",
                     0,
-                    "the process exited with status 1",
+                    PortalSampleData.CRASH,
                     List.of("Error in library(sf) :", "  there is no package called ‘sf’"));
             page.waitForTimeout(300);
             shot(page, directory, kind + "-wait-failed");

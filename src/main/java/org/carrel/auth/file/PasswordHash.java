@@ -11,6 +11,7 @@ import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 import org.carrel.base.RandomBytes;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 
 /// A stored password hash. Checking a password is deliberately expensive: it takes about 50 ms and up to 256 MiB.
@@ -63,15 +64,23 @@ public record PasswordHash(String text) {
     /// Checks the strength of a new password. Following NIST SP 800-63B, 5.1.1.2, it requires a minimum length but
     /// no special characters.
     /// @return a message that tells the user what to change, or empty if the password is acceptable
-    public static Optional<String> checkStrength(String password, UserId user) {
+    public static Optional<Message> checkStrength(String password, UserId user) {
         if (password.length() < MIN_PASSWORD_LENGTH)
-            return Optional.of("The password is too short. Use at least " + MIN_PASSWORD_LENGTH + " characters.");
+            return Optional.of(Message.of(
+                    "password.too-short",
+                    "The password is too short. Use at least {count} characters.",
+                    MIN_PASSWORD_LENGTH));
         if (password.length() > MAX_PASSWORD_LENGTH)
-            return Optional.of("The password is too long. Use at most " + MAX_PASSWORD_LENGTH + " characters.");
+            return Optional.of(Message.of(
+                    "password.too-long",
+                    "The password is too long. Use at most {count} characters.",
+                    MAX_PASSWORD_LENGTH));
         boolean isName = password.toLowerCase(Locale.ROOT).contains(user.value());
         return isName || password.chars().distinct().count() < 4
-                ? Optional.of("The password is too easy to guess. It must not contain your user"
-                        + " name, and it must have at least 4 different characters.")
+                ? Optional.of(Message.of(
+                        "password.too-easy",
+                        "The password is too easy to guess. It must not contain your user name, and it"
+                                + " must have at least 4 different characters."))
                 : Optional.empty();
     }
 

@@ -15,6 +15,7 @@ import org.carrel.auth.Account;
 import org.carrel.auth.UserDirectory;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.registry.RemoteUserNames.Availability;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.ProviderId;
@@ -57,7 +58,7 @@ public final class UserService {
         record Unknown() implements Outcome {}
 
         /// @param reason a message that says what to do next
-        record Refused(String reason) implements Outcome {}
+        record Refused(Message reason) implements Outcome {}
     }
 
     /// Returns the users, sorted by name.
@@ -87,17 +88,18 @@ public final class UserService {
             case Availability.Free() ->
                 create(name, () -> registry.newAccount(name, Optional.empty()), password, groups);
             case Availability.Taken(var at) ->
-                new Outcome.Refused(name + " is defined in the users file on " + at
-                        + "; choose a different name, or import that file with `carrel user import`");
+                new Outcome.Refused(Message.plain(name + " is defined in the users file on " + at
+                        + "; choose a different name, or import that file with `carrel user import`"));
             case Availability.Unknown(var by) ->
-                new Outcome.Refused(by + " did not respond, so its users file could not be checked; try again"
-                        + " in a moment, or upgrade that node if it runs an older version");
+                new Outcome.Refused(
+                        Message.plain(by + " did not respond, so its users file could not be checked; try again"
+                                + " in a moment, or upgrade that node if it runs an older version"));
         };
     }
 
     private static Outcome definedInUsersFile(UserId name) {
-        return new Outcome.Refused(name + " is defined in the users file; edit the user there, or"
-                + " remove the user from that file and try again");
+        return new Outcome.Refused(Message.plain(name + " is defined in the users file; edit the user there, or"
+                + " remove the user from that file and try again"));
     }
 
     /// Imports a user from a users file. The file takes precedence until the user's line is deleted. The password
@@ -111,15 +113,18 @@ public final class UserService {
             UserId name, Supplier<RegisteredUser> account, Optional<PasswordHash> password, Set<String> groups)
             throws IOException, InterruptedException {
         if (Account.isReserved(name))
-            return new Outcome.Refused(name + " is a reserved system name; choose a different name");
+            return new Outcome.Refused(
+                    Message.of("user.reserved", "{name} is a reserved system name; choose a different name", name));
         while (true) {
             Optional<RegisteredUser> before = registry.user(name);
             if (before.filter(it -> !it.isRemoved()).isPresent())
-                return new Outcome.Refused(
-                        "the user " + name + " already exists; edit that user, or choose a different name");
+                return new Outcome.Refused(Message.of(
+                        "user.exists",
+                        "the user {name} already exists; edit that user, or choose a different name",
+                        name));
             if (registry.isFull())
-                return new Outcome.Refused("the limit of " + UserRegistry.MAX_USERS
-                        + " users has been reached; removed users count toward this limit");
+                return new Outcome.Refused(Message.plain("the limit of " + UserRegistry.MAX_USERS
+                        + " users has been reached; removed users count toward this limit"));
             Administered initial = Administered.NEW
                     .withGroups(groups, registry.writer())
                     .withPassword(password.map(PasswordHash::text).orElse(""), registry.now(), registry.writer());
@@ -177,8 +182,8 @@ public final class UserService {
         Optional<RegisteredUser> user = user(name);
         if (user.isPresent() && usersFile.find(name).isPresent()) return definedInUsersFile(name);
         if (user.filter(it -> !mayHavePassword(it)).isPresent())
-            return new Outcome.Refused(name + " signs in through the identity provider "
-                    + user.get().subject().get().provider() + "; change the password there");
+            return new Outcome.Refused(Message.plain(name + " signs in through the identity provider "
+                    + user.get().subject().get().provider() + "; change the password there"));
         return change(name, it -> it.withPassword(password.text(), registry.now(), registry.writer()));
     }
 

@@ -4,6 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.text.Message;
+import org.jspecify.annotations.Nullable;
 
 /// The audit log, which records who did what. Adding an entry never blocks or fails. An entry that cannot be written is
 /// counted and sent to Carrel's ordinary log.
@@ -119,17 +121,31 @@ public interface Audit {
     /// @param outcome `ok`, or a description of the failure
     /// @param more additional fields in order, such as `session`, `app`, `owner`, `token` (only its ID), `from` and
     ///     `request`
-    record Entry(EventType what, String who, String outcome, Map<String, String> more) {
+    record Entry(
+            EventType what,
+            String who,
+            String outcome,
+            Map<String, String> more,
+            @Nullable Message reasonMessage) {
         public static final String OK = "ok";
 
         public static Entry of(EventType what, Object who, String outcome) {
-            return new Entry(what, who.toString(), outcome, Map.of());
+            return new Entry(what, who.toString(), outcome, Map.of(), null);
+        }
+
+        public static Entry of(EventType what, Object who, Message outcome) {
+            return of(what, who, outcome.text()).explainedBy(outcome);
+        }
+
+        /// Lets pages translate the sentence that the outcome contains.
+        public Entry explainedBy(Message reason) {
+            return new Entry(what, who, outcome, more, reason.toField());
         }
 
         public Entry with(String name, Object value) {
             Map<String, String> longer = new LinkedHashMap<>(more);
             longer.put(name, value.toString());
-            return new Entry(what, who, outcome, longer);
+            return new Entry(what, who, outcome, longer, reasonMessage);
         }
 
         /// Returns a copy of this entry with the client's address and the request ID added. The request ID

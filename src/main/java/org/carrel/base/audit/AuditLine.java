@@ -6,11 +6,19 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.Map;
+import org.carrel.domain.text.Message;
+import org.jspecify.annotations.Nullable;
 
 /// An entry that was read from an audit log. The entry may come from a newer version of Carrel.
 /// @param what the event type, in the text form of `Audit.EventType`
 /// @param who the actor, or an empty string if unknown
-public record AuditLine(Mark mark, String what, String who, String outcome, Map<String, String> more) {
+public record AuditLine(
+        Mark mark,
+        String what,
+        String who,
+        String outcome,
+        Map<String, String> more,
+        @Nullable Message reasonMessage) {
     /// The position of an entry in the combined logs of all nodes. It is not affected by later entries or by moving
     /// the log file.
     /// @param digest a hash of the entry's line, which orders entries that have the same time

@@ -121,12 +121,14 @@ public final class AuditLog implements Audit, AutoCloseable {
     }
 
     private String format(Entry entry) {
-        Map<String, String> fields = new LinkedHashMap<>();
+        Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("time", time.instant().toString());
         fields.put("what", entry.what().word());
         if (!entry.who().isEmpty()) fields.put("who", truncate(entry.who()));
         fields.put("outcome", truncate(entry.outcome()));
         entry.more().forEach((name, value) -> fields.putIfAbsent(name, truncate(value)));
+        if (entry.reasonMessage() != null)
+            fields.put("reasonMessage", entry.reasonMessage().mapText(AuditLog::truncate));
         return new String(Json.bytes(fields), StandardCharsets.UTF_8);
     }
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.base.json.Json;
+import org.carrel.domain.text.Message;
 
 /// Searches the audit log files, even while they are being written. Invalid lines, such as those left by a crash, are
 /// ignored.
@@ -27,7 +28,7 @@ final class AuditSearch {
     private static final String LINE_PREFIX = "{\"time\":\"";
 
     private static final int TIME_PREFIX_LENGTH = LINE_PREFIX.length() + "2026-12-01T12:00:00".length();
-    private static final Set<String> COMMON_FIELDS = Set.of("time", "what", "who", "outcome");
+    private static final Set<String> COMMON_FIELDS = Set.of("time", "what", "who", "outcome", "reasonMessage");
 
     private final AuditQuery query;
     private final Optional<String> user;
@@ -94,7 +95,9 @@ final class AuditSearch {
                     fields.path("what").asText(),
                     fields.path("who").asText(),
                     fields.path("outcome").asText(),
-                    more));
+                    more,
+                    Json.readOptional(fields.path("reasonMessage"), Message.class)
+                            .orElse(null)));
         } catch (IOException | DateTimeParseException torn) {
             return Optional.empty();
         }

@@ -27,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.user.AccountId;
@@ -107,6 +108,15 @@ public final class Json {
 
     public static JsonNode tree(Object value) {
         return LENIENT.valueToTree(value);
+    }
+
+    /// Reads an object that its record can do without. Returns empty if the object is missing or damaged.
+    public static <T> Optional<T> readOptional(JsonNode tree, Class<T> type) {
+        try {
+            return tree.isObject() ? Optional.of(readResponse(tree, type)) : Optional.empty();
+        } catch (IOException damaged) {
+            return Optional.empty();
+        }
     }
 
     /// Reads `{items: [...]}`.

@@ -17,6 +17,7 @@ import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 
@@ -118,7 +119,7 @@ public interface AppCatalog {
 
     /// @param problem the reason why the app cannot start on this node and how to fix it, or empty if the app can
     ///     start
-    record Entry(App app, Optional<String> problem) {}
+    record Entry(App app, Optional<Message> problem) {}
 
     /// Returns the owner of the persistent storage directory that a session with this key uses.
     default Optional<Owner> storageOf(SessionKey key) {

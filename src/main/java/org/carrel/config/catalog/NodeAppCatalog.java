@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 
 /// The apps that a node runs itself, which are those that have the same engine as the node. The portal lists all apps,
 /// but the agent uses this catalog, so that it never starts, installs or preloads any other app.
@@ -47,6 +48,8 @@ public final class NodeAppCatalog extends ForwardingAppCatalog {
     private Entry withEngineProblem(Entry entry) {
         if (runsHere(entry)) return entry;
         String required = entry.app().engine().orElse("local");
-        return new Entry(entry.app(), Optional.of("the app only runs on nodes with `node.engine: " + required + "`"));
+        return new Entry(
+                entry.app(),
+                Optional.of(Message.plain("the app only runs on nodes with `node.engine: " + required + "`")));
     }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 
 /// The settings that users can select when they start an app, such as the memory size, and the selected values.
@@ -47,21 +48,26 @@ public record Choices(List<Choice> offered, Selection made) {
     }
 
     /// Returns an error message if the selection is invalid. The message lists the valid choices or options.
-    public Optional<String> validationError(Selection wanted) {
+    public Optional<Message> validationError(Selection wanted) {
         for (Map.Entry<String, String> one : wanted.options().entrySet()) {
             Optional<Choice> choice = choice(one.getKey());
             if (choice.isEmpty())
-                return Optional.of("this app has no choice named " + one.getKey()
-                        + (offered.isEmpty()
-                                ? ""
-                                : "; available choices: "
-                                        + names(offered.stream()
-                                                .map(Choice::name)
-                                                .toList())));
+                return Optional.of(
+                        offered.isEmpty()
+                                ? Message.of("choice.none-offered", "this app has no choice named {name}", one.getKey())
+                                : Message.of(
+                                        "choice.unknown",
+                                        "this app has no choice named {name}; available choices: {names}",
+                                        one.getKey(),
+                                        names(offered.stream().map(Choice::name).toList())));
             List<String> options = choice.get().optionNames();
             if (!options.contains(one.getValue()))
-                return Optional.of(
-                        one.getKey() + " cannot be " + one.getValue() + "; valid options: " + names(options));
+                return Optional.of(Message.of(
+                        "choice.invalid",
+                        "{name} cannot be {option}; valid options: {names}",
+                        one.getKey(),
+                        one.getValue(),
+                        names(options)));
         }
         return Optional.empty();
     }

@@ -7,6 +7,7 @@ import org.carrel.domain.DurationFormat;
 import org.carrel.domain.idle.IdleVerdict.Keep;
 import org.carrel.domain.idle.IdleVerdict.Stop;
 import org.carrel.domain.idle.IdleVerdict.Warn;
+import org.carrel.domain.text.Message;
 
 /// Decides whether a session keeps running, and gives the reason. The first matching row applies:
 ///
@@ -71,8 +72,10 @@ public final class IdleDecision {
                 policy.after().filter(it -> it.compareTo(VISITOR_TIMEOUT) < 0).orElse(VISITOR_TIMEOUT);
         if (useSignals.connections() > 0 || useSignals.sinceInput().compareTo(timeout) < 0) return Optional.empty();
         if (!wasOpened && useSignals.age().compareTo(timeout) >= 0)
-            return Optional.of(new Stop("the visitor never opened the session"));
-        return sincePage.filter(it -> it.compareTo(timeout) >= 0).map(it -> new Stop("the visitor left"));
+            return Optional.of(new Stop(Message.of("end.visitor-absent", "the visitor never opened the session")));
+        return sincePage
+                .filter(it -> it.compareTo(timeout) >= 0)
+                .map(it -> new Stop(Message.of("end.visitor-left", "the visitor left")));
     }
 
     /// Decides about a session whose activity is unknown. Only the maximum lifetime applies.
@@ -90,7 +93,10 @@ public final class IdleDecision {
         Duration life = policy.maxLife().get();
         Duration left = life.minus(age);
         if (!left.isPositive())
-            return Optional.of(new Stop("the session reached its maximum lifetime of " + DurationFormat.format(life)));
+            return Optional.of(new Stop(Message.of(
+                    "end.lifetime",
+                    "the session reached its maximum lifetime of {time}",
+                    DurationFormat.message(life))));
         if (left.compareTo(warningPeriod(life, policy)) <= 0)
             return Optional.of(new Warn(
                     "the session will reach its maximum lifetime of " + DurationFormat.format(life) + " in "
@@ -107,15 +113,21 @@ public final class IdleDecision {
         if (useSignals.runsTerminalCommand()
                 && policy.countsTerminalCommand(useSignals.sinceInput().plus(left)))
             return byTerminalCommand(policy, useSignals.sinceInput(), now, lifeEnds);
-        String pages = useSignals.connections() == 0
-                ? ""
-                : useSignals.connections() == 1
-                        ? ", although a page is open"
-                        : ", although " + useSignals.connections() + " pages are open";
-        String unusedFor = "the session has been idle for " + DurationFormat.format(unused) + pages;
+        Message time = DurationFormat.message(unused);
+        Message unusedFor = switch (useSignals.connections()) {
+            case 0 -> Message.of("end.idle", "the session has been idle for {time}", time);
+            case 1 ->
+                Message.of("idle.with-page", "the session has been idle for {time}, although a page is open", time);
+            default ->
+                Message.of(
+                        "idle.with-pages",
+                        "the session has been idle for {time}, although {count} pages are open",
+                        time,
+                        useSignals.connections());
+        };
         if (!left.isPositive()) return new Stop(unusedFor);
         Instant stopsAt = now.plus(left);
-        if (left.compareTo(warningPeriod(after, policy)) <= 0) return new Warn(unusedFor, stopsAt);
+        if (left.compareTo(warningPeriod(after, policy)) <= 0) return new Warn(unusedFor.text(), stopsAt);
         if (unused.equals(useSignals.sinceInput()))
             return kept("the session was last used " + ago(unused), stopsAt, lifeEnds);
         if (unused.equals(useSignals.sinceBusy()) && unused.compareTo(useSignals.age()) < 0)
@@ -129,9 +141,11 @@ public final class IdleDecision {
         Duration timeout = policy.terminalIdle().get();
         Duration left = timeout.minus(sinceInput);
         if (left.compareTo(warningPeriod(timeout, policy)) > 0) return kept(TERMINAL_COMMAND, now.plus(left), lifeEnds);
-        String reason =
-                "the session has been idle for " + DurationFormat.format(sinceInput) + ", although " + TERMINAL_COMMAND;
-        return left.isPositive() ? new Warn(reason, now.plus(left)) : new Stop(reason);
+        Message reason = Message.of(
+                "idle.with-command",
+                "the session has been idle for {time}, although a terminal command is running",
+                DurationFormat.message(sinceInput));
+        return left.isPositive() ? new Warn(reason.text(), now.plus(left)) : new Stop(reason);
     }
 
     private static IdleVerdict kept(String reason, Instant stopsAt, Instant lifeEnds) {

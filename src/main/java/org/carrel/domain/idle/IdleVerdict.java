@@ -1,6 +1,8 @@
 package org.carrel.domain.idle;
 
 import java.time.Instant;
+import org.carrel.domain.text.Message;
+import org.jspecify.annotations.Nullable;
 
 /// The decision whether a session keeps running, with a reason that can be shown to the user.
 public sealed interface IdleVerdict {
@@ -32,5 +34,14 @@ public sealed interface IdleVerdict {
         }
     }
 
-    record Stop(String reason) implements IdleVerdict {}
+    /// Pools send this record to other nodes, so `reason` stays a string.
+    record Stop(String reason, @Nullable Message reasonMessage) implements IdleVerdict {
+        public Stop(Message message) {
+            this(message.text(), message);
+        }
+
+        public Message message() {
+            return Message.read(reason, reasonMessage);
+        }
+    }
 }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import org.carrel.domain.machine.SwapSpace;
+import org.carrel.domain.text.Message;
 
 /// The rules for sleeping sessions (docs/adr/0100).
 public final class SleepRules {
@@ -35,7 +36,7 @@ public final class SleepRules {
     /// a cause that passes quickly stops nothing.
     /// @param cause why the timeout is no longer extended, as a clause
     public static IdleVerdict decideAfterExtension(
-            IdlePolicy policy, ActivitySignals signals, Instant lastExtendedAt, String cause, Instant now) {
+            IdlePolicy policy, ActivitySignals signals, Instant lastExtendedAt, Message cause, Instant now) {
         Duration afterWarning =
                 IdleDecision.idleTime(signals).plus(Duration.between(now, lastExtendedAt.plus(policy.warning())));
         Duration timeout = Collections.max(List.of(policy.after().orElseThrow(), afterWarning));
@@ -44,7 +45,7 @@ public final class SleepRules {
         return switch (verdict) {
             case IdleVerdict.Keep keep -> keep;
             case IdleVerdict.Warn warn -> new IdleVerdict.Warn(warn.reason() + "; " + cause, warn.stopsAt());
-            case IdleVerdict.Stop stop -> new IdleVerdict.Stop(stop.reason() + "; " + cause);
+            case IdleVerdict.Stop stop -> new IdleVerdict.Stop(stop.message().then(cause));
         };
     }
 

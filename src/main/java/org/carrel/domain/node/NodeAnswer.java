@@ -3,6 +3,7 @@ package org.carrel.domain.node;
 import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 
 /// A node's response to a `NodeEvent`.
 public sealed interface NodeAnswer {
@@ -17,7 +18,7 @@ public sealed interface NodeAnswer {
 
     /// The request cannot succeed, for example because the session would not fit even on the empty node.
     /// @param reason a sentence that includes what to do next
-    record Impossible(String reason) implements NodeAnswer {}
+    record Impossible(Message reason) implements NodeAnswer {}
 
     /// @param session the session's current state, or empty if the session does not exist or does not belong to the
     ///     requester
@@ -46,17 +47,17 @@ public sealed interface NodeAnswer {
             int waitersAhead,
             boolean canceled,
             boolean warm,
-            Optional<String> problem)
+            Optional<Message> problem)
             implements NodeAnswer {
         public Report withoutWarm() {
             return with(false, problem);
         }
 
-        public Report withProblem(Optional<String> reason) {
+        public Report withProblem(Optional<Message> reason) {
             return with(warm, reason);
         }
 
-        private Report with(boolean warm, Optional<String> reason) {
+        private Report with(boolean warm, Optional<Message> reason) {
             return new Report(
                     load,
                     epoch,

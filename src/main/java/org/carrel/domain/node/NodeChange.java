@@ -17,6 +17,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.text.Message;
 
 /// A mutable working copy of a `NodeState`, which applies one event and is then discarded.
 final class NodeChange {
@@ -119,7 +120,8 @@ final class NodeChange {
     private NodeAnswer share(NodeEvent.Share share) {
         Optional<Session> session = sessions.session(share.id()).filter(it -> it.state() instanceof Ready);
         if (session.isEmpty())
-            return new NodeAnswer.Impossible("this session is not running, so no one else can join it");
+            return new NodeAnswer.Impossible(
+                    Message.of("share.cannot-join", "this session is not running, so no one else can join it"));
         Sharing before = session.get().sharing();
         return switch (before.on(share.change(), share.by(), session.get().owner(), now)) {
             case Sharing.Outcome.Refused(var reason) -> new NodeAnswer.Impossible(reason);
@@ -140,7 +142,7 @@ final class NodeChange {
         if (draining) return new NodeAnswer.Draining();
         if (seats.findFreeSeat(start).isPresent()) return grant(start, request);
         Optional<String> never = Shortage.permanent(rules, start.app().demand());
-        if (never.isPresent()) return new NodeAnswer.Impossible(never.get());
+        if (never.isPresent()) return new NodeAnswer.Impossible(Message.plain(never.get()));
         NodeLoad load = sessions.load(start.key(), start.app().choices().made().isEarlyStart());
         Resources charge = load.charge(start.app());
         Optional<String> shortage = Shortage.of(rules, charge, load.withIdleAsleep())

@@ -15,6 +15,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
@@ -160,7 +161,8 @@ public sealed interface NodeEvent {
     /// Stops a warm or unopened session, unless a user has claimed it in the meantime.
     record Retire(SessionId id, End reason) implements NodeEvent {
         /// A request to stop a session for this reason only retires it, because the sender's view may be outdated.
-        public static final End EVICTED = new End.Stopped("this node: a user needed its room");
+        public static final End EVICTED =
+                new End.Stopped(Message.of("end.evicted", "stopped by this node: a user needed its room"));
     }
 
     /// Reports the latest resource usage of the users who work on this node without going through Carrel.

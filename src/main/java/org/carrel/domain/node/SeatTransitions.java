@@ -22,12 +22,15 @@ import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 
 /// Assigns users to seats in shared sessions during one state transition of a node (docs/adr/0040).
 final class SeatTransitions {
-    private static final End LAST_USER_LEFT = new End.Stopped("this node: its last user has gone");
-    private static final End SHARED_SESSION_LOST = new End.Lost("the shared session no longer exists");
+    private static final End LAST_USER_LEFT =
+            new End.Stopped(Message.of("end.last-user-left", "stopped by this node: its last user has gone"));
+    private static final End SHARED_SESSION_LOST =
+            End.Lost.because(Message.of("end.shared-session-gone", "the shared session no longer exists"));
     private static final int MAX_SHARED_SESSIONS = 1000;
 
     private final SessionTransitions sessions;

@@ -32,6 +32,7 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 
 /// Launches and stops a node's sessions, and enforces their deadlines and the limit on concurrent launches. An instance
@@ -42,7 +43,8 @@ final class SessionTransitions {
     /// The time allowed for persisting the owner of a claimed warm session.
     static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final End NOT_OPENED = new End.Idle("the session was started for a class, but was not opened");
+    private static final End NOT_OPENED =
+            End.Idle.because(Message.of("end.unopened", "the session was started for a class, but was not opened"));
 
     private final NodeRules rules;
     private final Instant now;
@@ -421,20 +423,34 @@ final class SessionTransitions {
     private End expired(Entry entry, int ahead) {
         if (!isThereRoom(entries.chargeOf(entry)))
             return new End.Failed(
-                    "the session could not start, because the server stayed full; try again later", List.of());
+                    Message.of(
+                            "start.stayed-full",
+                            "the session could not start, because the server stayed full; try again later"),
+                    List.of());
+        Message time = DurationFormat.message(rules.reservationTimeout());
         return new End.Failed(
-                "the session timed out after " + DurationFormat.format(rules.reservationTimeout())
-                        + " in the start queue: "
-                        + (ahead == 0
-                                ? "earlier sessions took too long to start"
-                                : ahead + " other sessions were still ahead of it")
-                        + "; try again later",
+                ahead == 0
+                        ? Message.of(
+                                "start.timed-out",
+                                "the session timed out after {time} in the start queue: earlier sessions took"
+                                        + " too long to start; try again later",
+                                time)
+                        : Message.of(
+                                "start.timed-out-behind",
+                                "the session timed out after {time} in the start queue: {count} other sessions"
+                                        + " were still ahead of it; try again later",
+                                time,
+                                ahead),
                 List.of());
     }
 
     private void onStartTimeout(Entry entry, Optional<Workload> workload) {
         End late = new End.Failed(
-                "the app was not ready within " + DurationFormat.format(entry.startTimeout()), List.of());
+                Message.of(
+                        "end.not-ready",
+                        "the app was not ready within {time}",
+                        DurationFormat.message(entry.startTimeout())),
+                List.of());
         if (workload.isPresent() || entry.isSeat()) stop(entry.session().id(), late);
         else if (entry.pendingEnd().isPresent()) end(entry, entry.pendingEnd().get(), Optional.empty());
         else stopAfterLaunch(entry, late);

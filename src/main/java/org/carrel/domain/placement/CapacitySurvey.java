@@ -10,6 +10,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeAnswer.Report;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 
 /// Evaluates the nodes' responses to one round of placement queries.
 final class CapacitySurvey {
@@ -93,8 +94,8 @@ final class CapacitySurvey {
 
     /// If every candidate node reports that it cannot start the app, returns the first node's reason. Waiting would
     /// not help in that case.
-    static Optional<String> blockingProblem(List<NodeName> candidates, Map<NodeName, Report> reports) {
-        List<String> problems = candidates.stream()
+    static Optional<Message> blockingProblem(List<NodeName> candidates, Map<NodeName, Report> reports) {
+        List<Message> problems = candidates.stream()
                 .flatMap(node -> Optional.ofNullable(reports.get(node)).stream())
                 .flatMap(report -> report.problem().stream())
                 .toList();

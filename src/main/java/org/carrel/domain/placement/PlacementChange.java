@@ -26,6 +26,7 @@ import org.carrel.domain.placement.PlacementState.Progress;
 import org.carrel.domain.placement.PlacementState.Send;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 
 /// A mutable working copy of a `PlacementState`, which applies one event and is then discarded.
 final class PlacementChange {
@@ -77,12 +78,13 @@ final class PlacementChange {
                 if (phase instanceof Pausing) phase = new Pausing(now);
             }
             case PlacementEvent.Renew() -> renewed = now;
-            case PlacementEvent.Leave() -> giveUp("the user left the queue", NodeEvent.Extent.LINE);
-            case PlacementEvent.Cancel() -> giveUp("the user canceled the start", NodeEvent.Extent.ALL);
+            case PlacementEvent.Leave() ->
+                giveUp(Message.of("start.left-queue", "the user left the queue"), NodeEvent.Extent.LINE);
+            case PlacementEvent.Cancel() -> giveUp(PlacementOutcome.Abandoned.CANCELED, NodeEvent.Extent.ALL);
             case PlacementEvent.Tick() -> {}
         }
         if (isPast(renewed.plus(PlacementState.RENEWAL_TIMEOUT)))
-            giveUp("the client stopped waiting for the session", NodeEvent.Extent.LINE);
+            giveUp(Message.of("start.abandoned", "the client stopped waiting for the session"), NodeEvent.Extent.LINE);
         runTimers();
     }
 
@@ -170,7 +172,7 @@ final class PlacementChange {
         switch (answer) {
             case NodeAnswer.Granted(var session) -> placed(at, session, true);
             case NodeAnswer.Existing(var session) -> placed(at, session, false);
-            case NodeAnswer.Withdrawn() -> giveUp("this request was already canceled", NodeEvent.Extent.LINE);
+            case NodeAnswer.Withdrawn() -> giveUp(PlacementOutcome.Abandoned.ALREADY_CANCELED, NodeEvent.Extent.LINE);
             case NodeAnswer.Superseded(var by) -> superseded(at, by, reserving.heldLock());
             case NodeAnswer.Restarted(var epoch) -> retry(at, reserving.heldLock());
             case NodeAnswer.Full full -> reserveAtNextNode(reserving);
@@ -218,7 +220,7 @@ final class PlacementChange {
         if (holder.isPresent()) {
             placed(holder.get().node(), holder.get().session(), false);
         } else if (querying.reports().values().stream().anyMatch(Report::canceled)) {
-            giveUp("this request was already canceled", NodeEvent.Extent.LINE);
+            giveUp(PlacementOutcome.Abandoned.ALREADY_CANCELED, NodeEvent.Extent.LINE);
         } else if (later.isPresent()) {
             lastToken = Math.max(lastToken, later.get().number());
             releaseToken(querying.heldLock());
@@ -267,10 +269,10 @@ final class PlacementChange {
                 && home.isPresent()
                 && placementRequest.chosen().isEmpty()) {
             releaseToken(querying.heldLock());
-            String reason = knownNodes
+            Message reason = knownNodes
                     .member(home.get())
                     .flatMap(member -> Eligibility.of(member, placementRequest))
-                    .orElse("is no longer in the cluster");
+                    .orElse(Message.of("server.gone", "is no longer in the cluster"));
             stage = new PlacementStage.HomeUnavailable(home.get(), reason);
             pause(PlacementState.POLL_INTERVAL);
         } else
@@ -281,7 +283,7 @@ final class PlacementChange {
     }
 
     private void onNoCapacity(Querying querying, List<NodeName> candidates) {
-        Optional<String> problem = CapacitySurvey.blockingProblem(candidates, querying.reports());
+        Optional<Message> problem = CapacitySurvey.blockingProblem(candidates, querying.reports());
         if (problem.isPresent()) {
             finish(
                     new PlacementOutcome.Unplaceable(problem.get()),
@@ -338,7 +340,7 @@ final class PlacementChange {
         heldLock.ifPresent(known -> addPendingCall(known.by(), releaseCall(known, Optional.of(at))));
     }
 
-    private void giveUp(String reason, NodeEvent.Extent extent) {
+    private void giveUp(Message reason, NodeEvent.Extent extent) {
         if (phase instanceof Finishing) return;
         Phase before = phase;
         // If a reservation may be in progress, let the token expire instead of releasing it.
@@ -485,7 +487,10 @@ final class PlacementChange {
     }
 
     private PlacementCall withdrawCall(NodeEvent.Extent extent) {
-        End reason = new End.Stopped(placementRequest.key().owner() + ", who canceled the start");
+        End reason = new End.Stopped(Message.of(
+                "end.canceled",
+                "stopped by {who}, who canceled the start",
+                placementRequest.key().owner()));
         return new PlacementCall.Withdraw(
                 new NodeEvent.Withdraw(placementRequest.key(), request.requestId(), extent, reason));
     }

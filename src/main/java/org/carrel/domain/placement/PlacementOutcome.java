@@ -2,6 +2,7 @@ package org.carrel.domain.placement;
 
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 
 /// The final result of a placement.
 public sealed interface PlacementOutcome {
@@ -11,8 +12,12 @@ public sealed interface PlacementOutcome {
 
     /// No session was started, and waiting would not help.
     /// @param reason a sentence that includes what to do next
-    record Unplaceable(String reason) implements PlacementOutcome {}
+    record Unplaceable(Message reason) implements PlacementOutcome {}
 
     /// The user canceled the request or left.
-    record Abandoned(String reason) implements PlacementOutcome {}
+    record Abandoned(Message reason) implements PlacementOutcome {
+        public static final Message CANCELED = Message.of("start.canceled", "the user canceled the start");
+        static final Message ALREADY_CANCELED =
+                Message.of("start.already-canceled", "this request was already canceled");
+    }
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.quota.Limit;
+import org.carrel.domain.text.Message;
 
 /// The progress of a placement, as shown to the waiting user.
 public sealed interface PlacementStage {
@@ -12,7 +13,11 @@ public sealed interface PlacementStage {
     String word();
 
     /// Returns a description for the user that includes what happens next.
-    String sentence();
+    Message message();
+
+    default String sentence() {
+        return message().text();
+    }
 
     /// Returns the position in the queue, where 1 is next, or empty if the request is not queued.
     default Optional<Integer> queuePosition() {
@@ -31,8 +36,8 @@ public sealed interface PlacementStage {
         }
 
         @Override
-        public String sentence() {
-            return "some servers have not responded yet; try again in a moment";
+        public Message message() {
+            return Message.of("start.looking", "some servers have not responded yet; try again in a moment");
         }
     }
 
@@ -45,9 +50,12 @@ public sealed interface PlacementStage {
         }
 
         @Override
-        public String sentence() {
-            return "all servers that can run this app are full, and you are number " + position
-                    + " in line; your session will start as soon as there is room";
+        public Message message() {
+            return Message.of(
+                    "start.queued",
+                    "all servers that can run this app are full, and you are number {place} in"
+                            + " line; your session will start as soon as there is room",
+                    position);
         }
     }
 
@@ -60,9 +68,20 @@ public sealed interface PlacementStage {
         }
 
         @Override
-        public String sentence() {
-            return limit.describe() + (limit.max() == 1 ? " is in use" : " are in use") + ", and you are number "
-                    + position + " in line; your session will start when another session ends";
+        public Message message() {
+            return limit.max() == 1
+                    ? Message.of(
+                            "limit.queued-for-one",
+                            "{limit} is in use, and you are number {place} in line; your session will"
+                                    + " start when another session ends",
+                            limit.describe(),
+                            position)
+                    : Message.of(
+                            "limit.queued",
+                            "{limit} are in use, and you are number {place} in line; your session will"
+                                    + " start when another session ends",
+                            limit.describe(),
+                            position);
         }
     }
 
@@ -75,26 +94,38 @@ public sealed interface PlacementStage {
         }
 
         @Override
-        public String sentence() {
-            return nodes.stream().map(NodeName::value).collect(Collectors.joining(" or "))
-                    + " may be running this session but " + (nodes.size() == 1 ? "is" : "are")
-                    + " not responding; wait, or start a new session on"
-                    + " another server and abandon the old session";
+        public Message message() {
+            String names = nodes.stream().map(NodeName::value).collect(Collectors.joining(" or "));
+            return nodes.size() == 1
+                    ? Message.of(
+                            "start.holder-unreachable",
+                            "{node} may be running this session but is not responding; wait, or start a"
+                                    + " new session on another server and abandon the old session",
+                            names)
+                    : Message.of(
+                            "start.holders-unreachable",
+                            "{nodes} may be running this session but are not responding; wait, or start a"
+                                    + " new session on another server and abandon the old session",
+                            names);
         }
     }
 
     /// The user's home node cannot accept the session now.
     /// @param reason a phrase about the node, such as "is being drained"
-    record HomeUnavailable(NodeName node, String reason) implements PlacementStage {
+    record HomeUnavailable(NodeName node, Message reason) implements PlacementStage {
         @Override
         public String word() {
             return "home-away";
         }
 
         @Override
-        public String sentence() {
-            return "your files are on " + node + ", which " + reason
-                    + "; your session will start on that server as soon as possible";
+        public Message message() {
+            return Message.of(
+                    "start.home-unavailable",
+                    "your files are on {node}, which {why}; your session will start on that server"
+                            + " as soon as possible",
+                    node,
+                    reason);
         }
     }
 
@@ -105,8 +136,8 @@ public sealed interface PlacementStage {
         }
 
         @Override
-        public String sentence() {
-            return "the request is no longer waiting";
+        public Message message() {
+            return Message.of("start.not-waiting", "the request is no longer waiting");
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.Set;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeLoad;
+import org.carrel.domain.text.Message;
 
 /// A plan to scale a service to its target number of replicas, with at most one replica per node.
 /// @param missing the number of replicas to start
@@ -56,6 +57,7 @@ public record ServiceScaling(int missing, List<NodeName> candidates, List<NodeNa
         return knownNodes.members().stream()
                 .filter(member -> !running.contains(member.name()))
                 .flatMap(member -> Eligibility.of(member, placementRequest)
+                        .map(Message::text)
                         .or(() -> candidates.contains(member.name())
                                 ? Optional.empty()
                                 : Optional.of("lacks files or packages that the app needs"))

@@ -2,6 +2,8 @@ package org.carrel.domain.quota;
 
 import static org.carrel.domain.Require.require;
 
+import org.carrel.domain.text.Message;
+
 /// A limit on the number of concurrent sessions in a scope.
 /// @param max the maximum number of concurrent sessions, at least 1
 public record Limit(LimitScope scope, int max) {
@@ -10,13 +12,26 @@ public record Limit(LimitScope scope, int max) {
     }
 
     /// Describes the sessions that this limit allows, as a phrase for use in a message.
-    public String describe() {
-        String all = max == 1 ? "the only session" : "all " + max + " sessions";
+    public Message describe() {
+
         return switch (scope) {
-            case LimitScope.OfUser(var user) -> all + " allowed for your account";
-            case LimitScope.OfUserInApp(var user, var app) -> all + " of " + app + " allowed for your account";
-            case LimitScope.OfApp(var app) -> all + " allowed for the app " + app;
-            case LimitScope.OfGroup(var group) -> all + " allowed for the group " + group;
+            case LimitScope.OfUser(var user) ->
+                max == 1
+                        ? Message.of("limit.user-one", "the only session allowed for your account")
+                        : Message.of("limit.user", "all {count} sessions allowed for your account", max);
+            case LimitScope.OfUserInApp(var user, var app) ->
+                max == 1
+                        ? Message.of("limit.user-app-one", "the only session of {app} allowed for your account", app)
+                        : Message.of(
+                                "limit.user-app", "all {count} sessions of {app} allowed for your account", max, app);
+            case LimitScope.OfApp(var app) ->
+                max == 1
+                        ? Message.of("limit.app-one", "the only session allowed for the app {app}", app)
+                        : Message.of("limit.app", "all {count} sessions allowed for the app {app}", max, app);
+            case LimitScope.OfGroup(var group) ->
+                max == 1
+                        ? Message.of("limit.group-one", "the only session allowed for the group {group}", group)
+                        : Message.of("limit.group", "all {count} sessions allowed for the group {group}", max, group);
         };
     }
 }

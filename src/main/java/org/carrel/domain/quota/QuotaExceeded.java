@@ -5,12 +5,17 @@ import java.time.Instant;
 import java.util.Optional;
 import org.carrel.domain.DurationFormat;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.text.Message;
 
 /// The reason why a user may not start another session. The limit is personal, so the user must act instead of waiting
 /// in the queue.
 public sealed interface QuotaExceeded {
     /// Returns a message for the user that includes what to do next.
-    String sentence();
+    Message message();
+
+    default String sentence() {
+        return message().text();
+    }
 
     /// Returns the app to which the quota applies, or empty if it applies to all apps.
     Optional<AppId> app();
@@ -25,11 +30,34 @@ public sealed interface QuotaExceeded {
         }
 
         @Override
-        public String sentence() {
-            String ofApp = app().map(app -> " of " + app).orElse("");
-            return (limit.max() == 1 ? "you can run 1 session" : "you can run " + limit.max() + " sessions") + ofApp
-                    + " at a time and already have " + used
-                    + "; stop a session, or ask an administrator to raise your quota";
+        public Message message() {
+            if (app().isEmpty())
+                return limit.max() == 1
+                        ? Message.of(
+                                "quota.one-session",
+                                "you can run 1 session at a time and already have {used}; stop a session, or"
+                                        + " ask an administrator to raise your quota",
+                                used)
+                        : Message.of(
+                                "quota.sessions",
+                                "you can run {count} sessions at a time and already have {used}; stop a"
+                                        + " session, or ask an administrator to raise your quota",
+                                limit.max(),
+                                used);
+            return limit.max() == 1
+                    ? Message.of(
+                            "quota.one-app-session",
+                            "you can run 1 session of {app} at a time and already have {used}; stop a"
+                                    + " session, or ask an administrator to raise your quota",
+                            app().get(),
+                            used)
+                    : Message.of(
+                            "quota.app-sessions",
+                            "you can run {count} sessions of {app} at a time and already have {used}; stop"
+                                    + " a session, or ask an administrator to raise your quota",
+                            limit.max(),
+                            app().get(),
+                            used);
         }
     }
 
@@ -42,11 +70,23 @@ public sealed interface QuotaExceeded {
         }
 
         @Override
-        public String sentence() {
-            return "you have used up your weekly time quota"
-                    + app().map(app -> " for " + app).orElse("") + ": " + DurationFormat.format(used) + " of "
-                    + DurationFormat.format(budget.weekly())
-                    + "; wait until it resets on Monday, or ask an administrator for more time";
+        public Message message() {
+            Message time = DurationFormat.message(used);
+            Message max = DurationFormat.message(budget.weekly());
+            return app().isEmpty()
+                    ? Message.of(
+                            "quota.time",
+                            "you have used up your weekly time quota: {time} of {max}; wait until it"
+                                    + " resets on Monday, or ask an administrator for more time",
+                            time,
+                            max)
+                    : Message.of(
+                            "quota.app-time",
+                            "you have used up your weekly time quota for {app}: {time} of {max}; wait"
+                                    + " until it resets on Monday, or ask an administrator for more time",
+                            app().get(),
+                            time,
+                            max);
         }
     }
 }

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import org.carrel.domain.text.Message;
 
 /// The latest occasion on which the kernel killed one of a session's processes for lack of memory.
 /// @param at when Carrel noticed the kill
@@ -36,15 +37,22 @@ public record MemoryKill(Instant at, long count, Limit limit, long limitBytes) {
 
     /// Returns a description for the user.
     public String sentence() {
-        return "the session ran out of memory: " + cause();
+        return message().text();
     }
 
-    public String cause() {
-        String size = limitBytes % GIB == 0 ? limitBytes / GIB + " GiB" : Math.ceilDiv(limitBytes, MIB) + " MiB";
+    public Message message() {
+        return Message.of("memory.killed", "the session ran out of memory: {why}", cause());
+    }
+
+    public Message cause() {
+        Message size = limitBytes % GIB == 0
+                ? Message.of("unit.gibibytes", "{size} GiB", limitBytes / GIB)
+                : Message.of("unit.mebibytes", "{size} MiB", Math.ceilDiv(limitBytes, MIB));
         return switch (limit) {
-            case SESSION -> "it reached its limit of " + size;
-            case SHARED -> "all sessions together reached their limit of " + size;
-            case MACHINE -> "the machine's memory was exhausted";
+            case SESSION -> Message.of("memory.session-limit", "it reached its limit of {limit}", size);
+            case SHARED ->
+                Message.of("memory.shared-limit", "all sessions together reached their limit of {limit}", size);
+            case MACHINE -> Message.of("memory.machine-limit", "the machine's memory was exhausted");
         };
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
@@ -36,7 +37,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         record Changed(Sharing sharing) implements Outcome {}
 
         /// @param reason a sentence that includes what to do next
-        record Refused(String reason) implements Outcome {}
+        record Refused(Message reason) implements Outcome {}
     }
 
     /// Returns the user's entry as a participant. Returns empty for the owner and for users without access.
@@ -91,17 +92,21 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         boolean isOwner = owner.equals(by);
         return switch (change) {
             case SharingChange.Join(var digest) ->
-                isOwner ? refused("this is a link to your own session") : join(digest, by);
+                isOwner
+                        ? refused(Message.of("share.own-link", "this is a link to your own session"))
+                        : join(digest, by);
             case SharingChange.Ask(var role, var autoApprove) ->
                 isOwner
-                        ? refused("this is your own session")
+                        ? refused(Message.of("share.own-session", "this is your own session"))
                         : requestToJoin(
                                 new JoinRequest(by, role, now.plus(JoinRequest.TTL), Optional.empty()),
                                 autoApprove,
                                 now);
             case SharingChange.Dismiss(var user) when user.equals(by) -> new Outcome.Changed(leftBy(user));
             case SharingChange _
-            when !isOwner -> refused("only " + owner + " can change who has access to this session");
+            when !isOwner ->
+                refused(Message.of(
+                        "share.owner-only", "only {owner} can change who has access to this session", owner));
             case SharingChange.Dismiss(var user) -> new Outcome.Changed(without(user));
             case SharingChange.Offer offer -> addLink(offer, now);
             case SharingChange.Answer(var to, var approved) -> answer(to, approved, now);
@@ -112,9 +117,13 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     }
 
     private Outcome addLink(SharingChange.Offer offer, Instant now) {
-        if (offer.life().compareTo(MAX_DURATION) > 0) return refused("a share link can be valid for at most one day");
+        if (offer.life().compareTo(MAX_DURATION) > 0)
+            return refused(Message.of("share.too-long", "a share link can be valid for at most one day"));
         if (links.size() >= MAX_LINKS)
-            return refused("this session already has " + MAX_LINKS + " share links; revoke a link first");
+            return refused(Message.of(
+                    "share.too-many-links",
+                    "this session already has {count} share links; revoke a link first",
+                    MAX_LINKS));
         ShareLink link = new ShareLink(offer.digest(), offer.role(), now.plus(offer.life()), offer.places());
         return new Outcome.Changed(withLinks(plus(links, link)));
     }
@@ -122,14 +131,17 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     private Outcome join(String digest, UserId user) {
         Optional<ShareLink> found =
                 links.stream().filter(it -> it.digest().equals(digest)).findFirst();
-        if (found.isEmpty()) return refused("this link has expired or was revoked; ask for a new link");
+        if (found.isEmpty())
+            return refused(Message.of("share.expired", "this link has expired or was revoked; ask for a new link"));
         ShareLink link = found.get();
         if (link.taken().contains(user))
             return participant(user).isPresent()
                     ? new Outcome.Changed(this)
-                    : refused("your access to this session has ended; ask for a new link");
+                    : refused(Message.of(
+                            "share.access-ended", "your access to this session has ended; ask for a new link"));
         if (link.taken().size() >= link.places())
-            return refused("this link has reached its limit of participants; ask for a new link");
+            return refused(Message.of(
+                    "share.link-full", "this link has reached its limit of participants; ask for a new link"));
         Participant participant =
                 new Participant(user, link.role(), link.until(), false, Optional.of(link.id()), Optional.empty());
         return withLinks(map(links, it -> it.equals(link) ? link.takenBy(user) : it))
@@ -142,7 +154,9 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         if (autoApprove) return with(request.granted(now));
         List<JoinRequest> others = filter(requests, it -> !it.by().equals(request.by()));
         if (others.size() >= MAX_REQUESTS)
-            return refused("too many requests to join this session are pending; try again in a few minutes");
+            return refused(Message.of(
+                    "share.too-many-requests",
+                    "too many requests to join this session are pending; try again in a few minutes"));
         return new Outcome.Changed(new Sharing(links, participants, plus(others, request)));
     }
 
@@ -150,7 +164,10 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         Optional<JoinRequest> asked =
                 requests.stream().filter(it -> it.by().equals(to)).findFirst();
         if (asked.isEmpty())
-            return refused(to + " no longer has a pending request to join; they can send a new request");
+            return refused(Message.of(
+                    "share.no-request",
+                    "{user} no longer has a pending request to join; they can send a new request",
+                    to));
         Sharing answered =
                 new Sharing(links, participants, filter(requests, it -> !it.by().equals(to)));
         return approved ? answered.with(asked.get().granted(now)) : new Outcome.Changed(answered);
@@ -159,7 +176,8 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
     private Outcome with(Participant participant) {
         Sharing others = without(participant.user());
         if (others.participants.size() >= MAX_PARTICIPANTS)
-            return refused("this session has reached its limit of " + MAX_PARTICIPANTS + " participants");
+            return refused(Message.of(
+                    "share.full", "this session has reached its limit of {count} participants", MAX_PARTICIPANTS));
         return new Outcome.Changed(new Sharing(links, plus(others.participants, participant), requests));
     }
 
@@ -180,7 +198,7 @@ public record Sharing(List<ShareLink> links, List<Participant> participants, Lis
         return new Sharing(next, participants, requests);
     }
 
-    private static Outcome refused(String reason) {
+    private static Outcome refused(Message reason) {
         return new Outcome.Refused(reason);
     }
 

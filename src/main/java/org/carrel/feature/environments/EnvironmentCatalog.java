@@ -18,6 +18,7 @@ import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.publishing.api.BuiltPackages;
 import org.carrel.feature.publishing.api.Language;
@@ -62,7 +63,9 @@ final class EnvironmentCatalog extends ForwardingAppCatalog {
     public Optional<Entry> find(SessionKey key) {
         return delegate.find(key)
                 .map(this::withVariables)
-                .map(entry -> new Entry(entry.app(), entry.problem().or(() -> problem(entry.app()))));
+                .map(entry -> new Entry(
+                        entry.app(),
+                        entry.problem().or(() -> problem(entry.app()).map(Message::plain))));
     }
 
     private Optional<String> problem(App app) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
 
@@ -68,15 +69,25 @@ final class PodCreation {
     }
 
     /// Explains a refusal. Only the text distinguishes the causes, because all of them are `Forbidden`.
-    static String explain(KubernetesRefusal refusal) {
+    static Message explain(KubernetesRefusal refusal) {
         String message = String.valueOf(refusal.getMessage());
         if (refusal.exceedsQuota())
-            return "the Kubernetes quota is used up; stop another session or try again later; " + message;
+            return Message.of(
+                    "kubernetes.quota",
+                    "the Kubernetes quota is used up; stop another session or try again later; {detail}",
+                    message);
         if (message.contains("failed quota"))
-            return "the Kubernetes quota requires a limit that the app does not set; " + message;
+            return Message.of(
+                    "kubernetes.needs-limit",
+                    "the Kubernetes quota requires a limit that the app does not set; {detail}",
+                    message);
         if (message.contains("violates PodSecurity"))
-            return "the pod violates the security profile of its namespace; " + message;
-        if (message.contains("in API group")) return "Carrel lacks a permission in Kubernetes; " + message;
-        return "Kubernetes refused the request; " + message;
+            return Message.of(
+                    "kubernetes.security-profile",
+                    "the pod violates the security profile of its namespace; {detail}",
+                    message);
+        if (message.contains("in API group"))
+            return Message.of("kubernetes.forbidden", "Carrel lacks a permission in Kubernetes; {detail}", message);
+        return Message.of("kubernetes.refused", "Kubernetes refused the request; {detail}", message);
     }
 }

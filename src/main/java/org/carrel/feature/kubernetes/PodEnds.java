@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.session.Termination;
 import org.carrel.domain.session.Termination.Cause;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.Launcher.WorkloadStatus;
 
 /// Decides whether a pod's session has ended, and why.
@@ -23,7 +24,7 @@ final class PodEnds {
     static Optional<WorkloadStatus> of(PodState pod) {
         return disruption(pod)
                 .or(() -> kubeletDecision(pod))
-                .or(() -> pod.isDeleting() ? end(Cause.CANCELED, "") : containerEnd(pod))
+                .or(() -> pod.isDeleting() ? end(Cause.CANCELED, Message.EMPTY) : containerEnd(pod))
                 .or(() -> startFailure(pod));
     }
 
@@ -35,11 +36,15 @@ final class PodEnds {
         if (!pod.hasCondition("DisruptionTarget") || !isStopping) return Optional.empty();
         JsonNode condition = pod.condition("DisruptionTarget");
         return switch (condition.path("reason").asText()) {
-            case "EvictionByEvictionAPI" -> end(Cause.EVICTION, "");
-            case "PreemptionByScheduler" -> end(Cause.EVICTION, "a pod with a higher priority needed its resources");
+            case "EvictionByEvictionAPI" -> end(Cause.EVICTION, Message.EMPTY);
+            case "PreemptionByScheduler" ->
+                end(
+                        Cause.EVICTION,
+                        Message.of("kubernetes.preempted", "a pod with a higher priority needed its resources"));
             // An administrator can also taint a node that works.
-            case "DeletionByTaintManager" -> end(pod.hasCondition("Ready") ? Cause.EVICTION : Cause.NODE_LOST, "");
-            case "DeletionByPodGC" -> end(Cause.NODE_LOST, "");
+            case "DeletionByTaintManager" ->
+                end(pod.hasCondition("Ready") ? Cause.EVICTION : Cause.NODE_LOST, Message.EMPTY);
+            case "DeletionByPodGC" -> end(Cause.NODE_LOST, Message.EMPTY);
             default -> end(Cause.EVICTION, message(condition));
         };
     }
@@ -49,23 +54,25 @@ final class PodEnds {
         return switch (pod.status().path("reason").asText()) {
             case "" -> Optional.empty();
             case "Evicted", "Preempting", "Terminated" -> end(Cause.EVICTION, message(pod.status()));
-            case "DeadlineExceeded" -> end(Cause.TIME_LIMIT, "");
-            case "NodeLost" -> end(Cause.NODE_LOST, "");
+            case "DeadlineExceeded" -> end(Cause.TIME_LIMIT, Message.EMPTY);
+            case "NodeLost" -> end(Cause.NODE_LOST, Message.EMPTY);
             default -> end(Cause.CANNOT_START, message(pod.status()));
         };
     }
 
     private static Optional<WorkloadStatus> containerEnd(PodState pod) {
         JsonNode app = pod.container(PodNames.APP_CONTAINER).path("terminated");
-        if (!app.isMissingNode()) return exit(app, "");
+        if (!app.isMissingNode()) return exit(app, Message.EMPTY);
         // The sidecar exits with 0 after the app, whose status follows. After any other exit, the app is unreachable.
         JsonNode inside = pod.container(PodNames.INSIDE_CONTAINER).path("terminated");
         return inside.path("exitCode").asInt() == 0
                 ? Optional.empty()
-                : exit(inside, "the limit was that of Carrel's sidecar container");
+                : exit(
+                        inside,
+                        Message.of("kubernetes.sidecar-limit", "the limit was that of Carrel's sidecar container"));
     }
 
-    private static Optional<WorkloadStatus> exit(JsonNode terminated, String memoryDetail) {
+    private static Optional<WorkloadStatus> exit(JsonNode terminated, Message memoryDetail) {
         int status = terminated.path("exitCode").asInt();
         String reason = terminated.path("reason").asText();
         // The reason is also `OOMKilled` if the app survived the loss of a child and ended later by itself.
@@ -78,39 +85,45 @@ final class PodEnds {
     }
 
     private static Optional<WorkloadStatus> startFailure(PodState pod) {
-        if (pod.hasFailed()) return end(Cause.CANNOT_START, "an init container of the pod failed");
+        if (pod.hasFailed())
+            return end(Cause.CANNOT_START, Message.of("kubernetes.init-failed", "an init container of the pod failed"));
         return pod.waitingContainers().stream()
                 .flatMap(waiting -> permanentProblem(waiting).stream())
                 .findFirst();
     }
 
     private static Optional<WorkloadStatus> permanentProblem(JsonNode waiting) {
-        String message = message(waiting);
+        Message message = message(waiting);
         return switch (waiting.path("reason").asText()) {
             case "ErrImagePull", "ImagePullBackOff" ->
-                MISSING_IMAGE.matcher(message).find()
-                        ? end(Cause.CANNOT_START, "the image does not exist or needs a pull secret; " + message)
+                MISSING_IMAGE.matcher(message.text()).find()
+                        ? end(
+                                Cause.CANNOT_START,
+                                Message.of(
+                                        "kubernetes.no-image",
+                                        "the image does not exist or needs a pull secret; {detail}",
+                                        message))
                         : Optional.empty();
             case "InvalidImageName", "ErrImageNeverPull" -> end(Cause.CANNOT_START, message);
             // The kubelet also reports these reasons when the API server or the container runtime is slow.
             case "CreateContainerConfigError", "CreateContainerError" ->
-                Stream.of("timed out", "deadline exceeded", "is reserved").anyMatch(message::contains)
+                Stream.of("timed out", "deadline exceeded", "is reserved").anyMatch(message.text()::contains)
                         ? Optional.empty()
                         : end(Cause.CANNOT_START, message);
             default -> Optional.empty();
         };
     }
 
-    static WorkloadStatus terminated(Cause cause, String detail) {
+    static WorkloadStatus terminated(Cause cause, Message detail) {
         return new WorkloadStatus.Terminated(
-                new Termination(cause, Excerpts.printable(detail.strip(), MAX_DETAIL_LENGTH)));
+                new Termination(cause, detail.mapText(it -> Excerpts.printable(it.strip(), MAX_DETAIL_LENGTH))));
     }
 
-    private static Optional<WorkloadStatus> end(Cause cause, String detail) {
+    private static Optional<WorkloadStatus> end(Cause cause, Message detail) {
         return Optional.of(terminated(cause, detail));
     }
 
-    private static String message(JsonNode node) {
-        return node.path("message").asText();
+    private static Message message(JsonNode node) {
+        return Message.plain(node.path("message").asText());
     }
 }

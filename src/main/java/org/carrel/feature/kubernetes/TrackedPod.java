@@ -14,6 +14,7 @@ import org.carrel.base.Trigger;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination.Cause;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
 import org.carrel.launch.Launcher.WorkloadStatus;
@@ -136,7 +137,8 @@ final class TrackedPod {
             Optional<PodState> pod = api.find("pods/" + name).map(it -> PodState.of(it, false));
             if (pod.isEmpty()) end.compareAndSet(null, new WorkloadStatus.Vanished());
             // Lookups follow the creation, so only an earlier Carrel process can have left the gate.
-            else if (pod.get().isGated()) failStart("Carrel stopped while it was creating the pod");
+            else if (pod.get().isGated())
+                failStart(Message.of("kubernetes.interrupted", "Carrel stopped while it was creating the pod"));
             // The watch may have delivered a newer state in the meantime.
             else
                 PodEnds.of(pod.get())
@@ -147,7 +149,7 @@ final class TrackedPod {
         }
     }
 
-    private void failStart(String detail) {
+    private void failStart(Message detail) {
         end.compareAndSet(null, PodEnds.terminated(Cause.CANNOT_START, detail));
     }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.protocol.SlurmCommand.Allocation;
 import org.carrel.launch.protocol.SlurmCommand.Query;
@@ -64,7 +65,7 @@ record Accounting(List<Association> associations, Map<String, Qos> qos) {
                 .toList();
     }
 
-    Optional<String> refusal(Allocation job, Partition partition) {
+    Optional<Message> refusal(Allocation job, Partition partition) {
         return SlurmPolicy.unlessAnyAllows(
                 SlurmMessages.NO_ACCOUNT,
                 associations.stream()
@@ -73,7 +74,7 @@ record Accounting(List<Association> associations, Map<String, Qos> qos) {
                         .map(it -> refusal(job, partition, it)));
     }
 
-    private Optional<String> refusal(Allocation job, Partition partition, Association association) {
+    private Optional<Message> refusal(Allocation job, Partition partition, Association association) {
         if (!partition.permitsAccount(association.lineage)) return Optional.of(SlurmMessages.ACCOUNT_EXCLUDED);
         return SlurmPolicy.unlessAnyAllows(
                 SlurmMessages.NO_QOS,
@@ -83,7 +84,7 @@ record Accounting(List<Association> associations, Map<String, Qos> qos) {
     }
 
     /// The first limit that is set applies. Source: the Slurm manual, "Resource Limits", "Hierarchy".
-    private Optional<String> refusal(Allocation job, Partition partition, Association association, Qos jobQos) {
+    private Optional<Message> refusal(Allocation job, Partition partition, Association association, Qos jobQos) {
         Qos partitionQos = qos.getOrDefault(partition.field("QoS"), Qos.UNLIMITED);
         JobLimits limits = jobQos.flags.contains("OverPartQOS")
                 ? jobQos.limits.orElse(partitionQos.limits)

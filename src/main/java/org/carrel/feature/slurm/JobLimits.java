@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.protocol.SlurmCommand.Allocation;
 
 /// The limits for one job, by Slurm's name for the resource. Time is in minutes, and memory is in MiB.
@@ -47,7 +48,7 @@ record JobLimits(Map<String, Long> values) {
         return new JobLimits(all);
     }
 
-    Optional<String> refusal(Allocation job) {
+    Optional<Message> refusal(Allocation job) {
         if (exceeds(TIME, job.minutes())) return Optional.of(SlurmMessages.TOO_LONG);
         boolean isTooLarge = exceeds("cpu", job.cpus())
                 || exceeds("mem", job.memoryMib())

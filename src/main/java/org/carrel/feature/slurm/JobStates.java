@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Termination;
 import org.carrel.domain.session.Termination.Cause;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.Launcher.WorkloadStatus;
 
 /// Translates the state of a job into the status of its session. Source: squeue(1), "Job state codes".
@@ -63,15 +64,15 @@ final class JobStates {
                 .orElse(new WorkloadStatus.Exited(exitStatus));
     }
 
-    static WorkloadStatus waiting(String reason) {
+    static WorkloadStatus waiting(Message reason) {
         return new WorkloadStatus.Waiting(QueueStatus.of(reason));
     }
 
-    static WorkloadStatus cannotStart(String reason) {
+    static WorkloadStatus cannotStart(Message reason) {
         return new WorkloadStatus.Terminated(new Termination(Cause.CANNOT_START, reason));
     }
 
     private static Optional<WorkloadStatus> terminated(Cause cause) {
-        return Optional.of(new WorkloadStatus.Terminated(new Termination(cause, "")));
+        return Optional.of(new WorkloadStatus.Terminated(new Termination(cause, Message.EMPTY)));
     }
 }

@@ -13,6 +13,7 @@ import org.carrel.base.Digests;
 import org.carrel.base.RandomBytes;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
@@ -73,7 +74,7 @@ final class SlurmEngine implements Engine, EngineChoices {
     }
 
     @Override
-    public Optional<String> refusal(UserId user, App app) throws InterruptedException {
+    public Optional<Message> refusal(UserId user, App app) throws InterruptedException {
         return policies.of(user).flatMap(policy -> policy.refusal(SlurmOptions.allocation(app)));
     }
 
@@ -82,7 +83,7 @@ final class SlurmEngine implements Engine, EngineChoices {
         if (!(submission.spec().user() instanceof UserId user))
             throw new LaunchException("only a signed-in user can run a Slurm job");
         SlurmCommand.Submit command = command(submission);
-        Optional<String> refusal = refusal(user, submission.request().app());
+        Optional<Message> refusal = refusal(user, submission.request().app());
 
         TrackedJob job = new TrackedJob(submission.spec().id(), user, time.instant(), settings);
         monitor.add(job);
@@ -124,7 +125,7 @@ final class SlurmEngine implements Engine, EngineChoices {
             return;
         }
         log.warn("could not submit job session={} user={} reason={}", job.id, job.user, answer.errorMessage());
-        Optional<String> refusal = SlurmMessages.refusal(answer.errors());
+        Optional<Message> refusal = SlurmMessages.refusal(answer.errors());
         if (refusal.isPresent()) job.onRefused(refusal.get());
         else job.onAnswerLost(answer.errorMessage(), now, now);
     }

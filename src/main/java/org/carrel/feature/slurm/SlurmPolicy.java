@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.protocol.SlurmCommand.Allocation;
 
@@ -22,7 +23,7 @@ record SlurmPolicy(List<Partition> partitions, boolean hasSubmitPlugin, Optional
                 Accounting.read(slurm, configuration));
     }
 
-    Optional<String> refusal(Allocation job) {
+    Optional<Message> refusal(Allocation job) {
         if (partitions.isEmpty()) return Optional.empty();
         return unlessAnyAllows(
                 SlurmMessages.NO_PARTITION,
@@ -38,7 +39,7 @@ record SlurmPolicy(List<Partition> partitions, boolean hasSubmitPlugin, Optional
                         : partition.name().equals(job.partition()));
     }
 
-    Optional<String> refusal(Allocation job, Partition partition) {
+    Optional<Message> refusal(Allocation job, Partition partition) {
         if (!partition.mayFit(job)) return Optional.of(SlurmMessages.TOO_LARGE);
         return accounting.isPresent()
                 ? accounting.get().refusal(job, partition)
@@ -47,7 +48,7 @@ record SlurmPolicy(List<Partition> partitions, boolean hasSubmitPlugin, Optional
 
     /// Returns the first refusal, unless one of the alternatives has none.
     /// @param ifNone the refusal if there are no alternatives
-    static Optional<String> unlessAnyAllows(String ifNone, Stream<Optional<String>> refusals) {
+    static Optional<Message> unlessAnyAllows(Message ifNone, Stream<Optional<Message>> refusals) {
         return refusals.reduce((first, next) -> next.isEmpty() ? next : first).orElse(Optional.of(ifNone));
     }
 }

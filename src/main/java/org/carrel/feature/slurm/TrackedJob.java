@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.protocol.SlurmRunner;
@@ -58,7 +59,7 @@ final class TrackedJob {
     }
 
     /// A refusal is an ordinary end rather than a `LaunchException`, which asks the user to call an administrator.
-    synchronized void onRefused(String reason) {
+    synchronized void onRefused(Message reason) {
         report(JobStates.cannotStart(reason));
         existence = Existence.ENDED;
     }

@@ -11,6 +11,7 @@ import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.Routes;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.UserInvitations.Outcome;
 import org.carrel.feature.users.UserInvitations.Status;
@@ -34,7 +35,7 @@ public record InvitationPages(PageResponses responses, Auth auth, Audit audit, U
             String code,
             @Nullable String user,
             @Nullable String typed,
-            @Nullable String message) implements PageFacts {
+            @Nullable Message message) implements PageFacts {
         @Override
         public String page() {
             return "invitation";
@@ -49,14 +50,18 @@ public record InvitationPages(PageResponses responses, Auth auth, Audit audit, U
     /// Shows the form without side effects, because email clients prefetch links.
     private Answer show(Request request) {
         String code = request.parameters().getOrDefault("code", "");
-        return page(request, 200, code, "", "");
+        return page(request, 200, code, "", Message.EMPTY);
     }
 
     private Answer accept(Request request) throws IOException, InterruptedException {
-        Optional<String> foreign = Csrf.checkOrigin(request.head());
+        Optional<Message> foreign = Csrf.checkOrigin(request.head());
         if (foreign.isPresent())
             return responses.refusal(
-                    request, 403, "refused", "Sign-in failed", "Open the invitation link again: " + foreign.get());
+                    request,
+                    403,
+                    "refused",
+                    "Sign-in failed",
+                    Message.of("csrf.invitation", "Open the invitation link again: {why}", foreign.get()));
         FormFields form = FormFields.read(request).orElse(new FormFields(java.util.Map.of()));
         String code = form.field("code");
         return switch (invitations.accept(code, form.field("user"), form.field("password"))) {
@@ -75,7 +80,7 @@ public record InvitationPages(PageResponses responses, Auth auth, Audit audit, U
         };
     }
 
-    private Answer page(Request request, int status, String code, String typed, String reason) {
+    private Answer page(Request request, int status, String code, String typed, Message reason) {
         return switch (invitations.find(code)) {
             case Status.Valid(var user) -> {
                 PageFacts facts = new InvitationFacts(
@@ -83,23 +88,21 @@ public record InvitationPages(PageResponses responses, Auth auth, Audit audit, U
                         code,
                         user.map(UserId::externalName).orElse(null),
                         typed.isEmpty() || typed.length() > 64 ? null : typed,
-                        reason.isEmpty() ? null : reason);
+                        reason.text().isEmpty() ? null : reason);
                 yield responses.writer().page(request, status, facts);
             }
             case Status.Invalid() ->
                 invalidLink(
                         request,
-                        "This invitation link has already been used or has expired. If you have"
-                                + " already set a password, sign in with it. Otherwise, ask for a new link.");
-            case Status.Full(int places) ->
-                invalidLink(
-                        request,
-                        "All " + places
-                                + " places on this invitation link are taken. Contact the person who sent you the link.");
+                        Message.of(
+                                "invitation.invalid",
+                                "This invitation link has already been used or has expired. If you have"
+                                        + " already set a password, sign in with it. Otherwise, ask for a new link."));
+            case Status.Full(int places) -> invalidLink(request, UserInvitations.placesTaken(places));
         };
     }
 
-    private Answer invalidLink(Request request, String reason) {
+    private Answer invalidLink(Request request, Message reason) {
         return responses.refusal(request, 410, "invitation", "This link is no longer valid", reason);
     }
 }

@@ -99,7 +99,7 @@ final class LecturerImport implements RosterImporter {
                     step.user(),
                     Action.SKIPPED,
                     outcome instanceof UserService.Outcome.Refused(var reason)
-                            ? reason
+                            ? reason.text()
                             : "the account was not created");
         course.enroll(user.id());
         users.service().profiles().set(user.id(), step.profile());

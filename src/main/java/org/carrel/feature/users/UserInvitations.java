@@ -14,6 +14,7 @@ import org.carrel.auth.GroupInvitations;
 import org.carrel.auth.Signer;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.registry.UserService;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.Transliteration;
 import org.carrel.domain.user.UserId;
@@ -32,10 +33,10 @@ public final class UserInvitations {
     private static final String STUDENT_TYPE = "student";
     private static final String GROUP_TYPE = "group";
     private static final Logger LOG = LoggerFactory.getLogger(UserInvitations.class);
-    private static final Outcome USED =
-            new Outcome.Refused("This link has expired or has already been used. Ask for a new link.");
-    private static final Outcome ACCOUNT_INACTIVE =
-            new Outcome.Refused("Your account is no longer active. Contact an administrator.");
+    private static final Outcome USED = new Outcome.Refused(
+            Message.of("invitation.used", "This link has expired or has already been used. Ask for a new link."));
+    private static final Outcome ACCOUNT_INACTIVE = new Outcome.Refused(
+            Message.of("invitation.inactive", "Your account is no longer active. Contact an administrator."));
 
     private final Signer signer;
     private final UserService users;
@@ -81,7 +82,7 @@ public final class UserInvitations {
         record Accepted(Account account) implements Outcome {}
 
         /// @param reason a message that tells the user what to do next
-        record Refused(String reason) implements Outcome {}
+        record Refused(Message reason) implements Outcome {}
     }
 
     /// Creates an invitation for a user who was just added or has forgotten the password.
@@ -121,16 +122,16 @@ public final class UserInvitations {
         Optional<String[]> read = read(code);
         return switch (find(code)) {
             case Status.Invalid() -> USED;
-            case Status.Full(int places) ->
-                new Outcome.Refused("All " + places
-                        + " places on this invitation link are taken. Contact the person who sent you the link.");
+            case Status.Full(int places) -> new Outcome.Refused(placesTaken(places));
             case Status.Valid(var user) -> {
                 Optional<UserId> wanted = user.or(() -> UserId.fromExternalName(Transliteration.toAscii(name)));
                 if (wanted.isEmpty())
-                    yield new Outcome.Refused("Choose a user name that consists of letters and digits.");
+                    yield new Outcome.Refused(Message.of(
+                            "invitation.invalid-name", "Choose a user name that consists of letters and digits."));
                 if (user.isEmpty() && users.wasUsed(wanted.get()) && hasRightsByName.test(wanted.get()))
-                    yield new Outcome.Refused("This user name is not available. Choose a different name.");
-                Optional<String> weak = PasswordHash.checkStrength(password, wanted.get());
+                    yield new Outcome.Refused(
+                            Message.plain("This user name is not available. Choose a different name."));
+                Optional<Message> weak = PasswordHash.checkStrength(password, wanted.get());
                 if (weak.isPresent()) yield new Outcome.Refused(weak.get());
                 PasswordHash hash = PasswordHash.of(password);
                 if (read.orElseThrow()[0].equals(STUDENT_TYPE)) yield acceptAsStudent(read.get(), hash);
@@ -148,7 +149,8 @@ public final class UserInvitations {
             if (!unused.stampOf(name).equals(Optional.of(fields[2]))) return USED;
         } catch (IOException unreachable) {
             LOG.warn("could not check an invitation user={} cause=\"{}\"", name, unreachable.getMessage());
-            return new Outcome.Refused("Some servers have not responded yet; try again in a moment.");
+            return new Outcome.Refused(
+                    Message.of("invitation.unchecked", "Some servers have not responded yet; try again in a moment."));
         }
         Optional<RegisteredUser> user = users.user(name).filter(it -> matches(fields, it));
         return user.isPresent() && users.setFirstPassword(user.get(), hash)
@@ -168,6 +170,13 @@ public final class UserInvitations {
             case UserService.Outcome.Unknown() -> ACCOUNT_INACTIVE;
             case UserService.Outcome.Refused(var reason) -> new Outcome.Refused(reason);
         };
+    }
+
+    static Message placesTaken(int places) {
+        return Message.of(
+                "invitation.full",
+                "All {count} places on this invitation link are taken. Contact the person who" + " sent you the link.",
+                places);
     }
 
     private Status find(String[] fields) {

@@ -21,12 +21,14 @@ import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.UserProfile;
 import org.carrel.feature.users.UserInvitations.Invitation;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ApiRefusal;
+import org.carrel.web.rest.NotFoundErrors;
 import org.carrel.web.rest.Route;
 
 /// Provides the REST endpoints with which administrators manage users. Users who are defined in a users file are
@@ -223,7 +225,10 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
     private Answer signOut(ApiCall apiCall) throws IOException {
         UserId user = apiCall.parseUser(apiCall.pathParameter("user"));
         if (users.service().user(user).isEmpty() && users.file().find(user).isEmpty())
-            throw apiCall.refuse(404, "user not found: " + user + "; see GET " + ApiProtocol.USERS + " for all users");
+            throw apiCall.refuse(
+                    404,
+                    NotFoundErrors.unknownUsers(user)
+                            .then(Message.plain("see GET " + ApiProtocol.USERS + " for all users")));
         users.signOuts().signOutEverywhere(user, apiCall.head());
         audit.note(apiCall.auditEntry(EventType.SIGN_OUT).with("user", user).withRequest(apiCall.head()));
         return Answer.empty(204);

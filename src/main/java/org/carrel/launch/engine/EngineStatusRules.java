@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.carrel.base.yaml.Quantities;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Termination;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.Launcher.WorkloadStatus;
 
 /// Decides a session's status from its record and from the engine's last answer. Neither a lost connection nor an
@@ -66,12 +67,16 @@ final class EngineStatusRules {
         if (runningSince.isPresent()) return new WorkloadStatus.Alive();
         QueueStatus queue = fromEngine.orElse(null) instanceof WorkloadStatus.Waiting(var known)
                 ? known
-                : QueueStatus.of("Waiting for the cluster to respond.");
+                : QueueStatus.of(Message.of("engine.no-response", "Waiting for the cluster to respond."));
         if (now.isBefore(graceEnd) || now.isBefore(record.intent().submittedAt().plus(queueTimeout)))
             return new WorkloadStatus.Waiting(queue);
         return new WorkloadStatus.Terminated(new Termination(
                 Termination.Cause.CANNOT_START,
-                "the session was still waiting after " + Quantities.format(queueTimeout) + "; " + queue.reason()));
+                Message.of(
+                                "engine.queue-timeout",
+                                "the session was still waiting after {time}",
+                                Quantities.format(queueTimeout))
+                        .then(queue.reason())));
     }
 
     /// Returns whether the pod or job has run for a while without connecting.

@@ -183,7 +183,7 @@ public final class StarterClient implements ProcessControl {
     public SlurmRunner.Output runSlurm(UserId user, SlurmCommand command)
             throws IOException, LaunchException, InterruptedException {
         Response response = starter.exchange(new Request.Slurm(user, command));
-        if (response instanceof Response.Refused(var message)) throw new LaunchException(message);
+        if (response instanceof Response.Refused(var message)) throw new LaunchException(message, null);
         return StarterConnection.expect(response, Response.Slurm.class).output();
     }
 

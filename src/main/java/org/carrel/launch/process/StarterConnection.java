@@ -63,7 +63,7 @@ public final class StarterConnection {
             throws LaunchException, InterruptedException {
         try {
             Response response = exchange(request);
-            if (response instanceof Response.Refused(var message)) throw new LaunchException(message);
+            if (response instanceof Response.Refused(var message)) throw new LaunchException(message, null);
             return expect(response, expected);
         } catch (InterruptedIOException e) {
             throw new InterruptedException(e.getMessage());

@@ -8,6 +8,7 @@ import org.carrel.base.Alert;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
@@ -283,7 +284,7 @@ public final class StarterMessages {
         }
 
         /// @param message a message for the user that explains why the session could not be started
-        record Refused(String message) implements Response {}
+        record Refused(Message message) implements Response {}
 
         /// An error, which can be the response to any request.
         /// @param message a message for the administrator

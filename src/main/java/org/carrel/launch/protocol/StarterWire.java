@@ -435,7 +435,7 @@ public final class StarterWire {
                     write(out, output.text());
                     write(out, output.errors());
                 }
-                case Response.Refused(var message) -> write(writeEnum(out, ResponseType.REFUSED), message);
+                case Response.Refused(var message) -> writeMessage(writeEnum(out, ResponseType.REFUSED), message);
                 case Response.Failed(var message) -> write(writeEnum(out, ResponseType.FAILED), message);
             }
         });
@@ -473,7 +473,7 @@ public final class StarterWire {
             case CHANGED -> new Response.Changed(readBoolean(in));
             case FOLDER -> new Response.Folder(optionalText(in));
             case SLURM -> new Response.Slurm(new SlurmRunner.Output(in.getInt(), text(in), text(in)));
-            case REFUSED -> new Response.Refused(text(in));
+            case REFUSED -> new Response.Refused(message(in));
             case FAILED -> new Response.Failed(text(in));
         });
     }
@@ -517,10 +517,15 @@ public final class StarterWire {
         writeList(out, job.folders(), StarterWire::writeFolder);
     }
 
+    /// The starter's messages have no parts.
+    private static void writeMessage(DataOutputStream out, Message message) throws IOException {
+        write(out, message.key());
+        write(out, message.values());
+        write(out, message.text());
+    }
+
     private static void writeAlert(DataOutputStream out, Alert alert) throws IOException {
-        write(out, alert.key());
-        write(out, alert.message().values());
-        write(out, alert.what());
+        writeMessage(out, alert.message());
         write(out, alert.next());
         write(writeEnum(out, alert.severity()), alert.subject());
         out.writeBoolean(alert.isClusterWide());
@@ -665,9 +670,12 @@ public final class StarterWire {
                 list(in, StarterWire::groupFolder));
     }
 
+    private static Message message(ByteBuffer in) throws IOException {
+        return new Message(text(in), map(in), Map.of(), text(in));
+    }
+
     private static Alert alert(ByteBuffer in) throws IOException {
-        Message message = new Message(text(in), map(in), Map.of(), text(in));
-        return new Alert(message, text(in), readEnum(in, Alert.Severity.values()), text(in), readBoolean(in));
+        return new Alert(message(in), text(in), readEnum(in, Alert.Severity.values()), text(in), readBoolean(in));
     }
 
     private static GroupFolder groupFolder(ByteBuffer in) throws IOException {

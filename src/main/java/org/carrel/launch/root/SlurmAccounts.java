@@ -2,6 +2,7 @@ package org.carrel.launch.root;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.protocol.SlurmCommand;
@@ -17,7 +18,10 @@ record SlurmAccounts(Directories directories, FileOwner gateway) {
         try {
             Account account = SessionAccounts.systemAccount(directories.accounts(), user)
                     .orElseThrow(() -> new LaunchException(
-                            "you have no Linux account on the cluster; ask an administrator for one"));
+                            Message.of(
+                                    "slurm.no-linux-account",
+                                    "you have no Linux account on the cluster; ask an administrator for one"),
+                            null));
             if (FileOwner.self().uid() != 0)
                 throw new LaunchException("Carrel cannot submit jobs for users, because it was not started as root");
             if (account.uid() == gateway.uid() || isSlurmAdministrator(account))

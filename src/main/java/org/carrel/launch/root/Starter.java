@@ -168,7 +168,7 @@ public final class Starter implements AutoCloseable {
             }
             response = handle(request, channel, watchdog);
         } catch (LaunchException e) {
-            response = new Response.Refused(String.valueOf(e.getMessage()));
+            response = new Response.Refused(e.message());
         } catch (IOException | RuntimeException e) {
             // A client that leaves without reading the last response resets the connection.
             if (!hasRequest && (e instanceof EOFException || e instanceof SocketException)) return false;

@@ -9,6 +9,7 @@ import org.carrel.base.audit.AuditLine;
 import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.base.audit.AuditQuery;
 import org.carrel.base.json.RequiredFields;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +33,26 @@ final class AuditMessages {
         }
     }
 
-    record Line(String mark, String what, String who, String outcome, Map<String, String> more) {}
+    record Line(
+            String mark,
+            String what,
+            String who,
+            String outcome,
+            Map<String, String> more,
+            @Nullable Message reasonMessage) {}
 
     record Found(List<Line> entries) {
         static Found of(List<AuditLine> lines) {
             return new Found(lines.stream()
-                    .map(it -> new Line(it.mark().text(), it.what(), it.who(), it.outcome(), it.more()))
+                    .map(it -> new Line(
+                            it.mark().text(), it.what(), it.who(), it.outcome(), it.more(), it.reasonMessage()))
                     .toList());
         }
 
         List<AuditLine> lines() {
             return entries.stream()
-                    .map(it -> new AuditLine(Mark.parse(it.mark()), it.what(), it.who(), it.outcome(), it.more()))
+                    .map(it -> new AuditLine(
+                            Mark.parse(it.mark()), it.what(), it.who(), it.outcome(), it.more(), it.reasonMessage()))
                     .toList();
         }
     }

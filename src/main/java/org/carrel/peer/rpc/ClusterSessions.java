@@ -13,6 +13,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.Progress;
@@ -65,8 +66,8 @@ public final class ClusterSessions implements Sessions {
             return remote.get().share(id, by, change);
         } catch (IOException failed) {
             log.warn("could not change how a session is shared session={} cause=\"{}\"", id, failed.getMessage());
-            return new SharingAnswer.Refused(
-                    "the session's server is not responding or runs an older version of Carrel; try again later");
+            return new SharingAnswer.Refused(Message.plain(
+                    "the session's server is not responding or runs an older version of Carrel; try again later"));
         }
     }
 

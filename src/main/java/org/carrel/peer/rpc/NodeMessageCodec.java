@@ -35,6 +35,7 @@ import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.session.Workspace;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.peer.rpc.NodeMessages.EndJson;
@@ -119,14 +120,15 @@ public final class NodeMessageCodec {
 
     private static QueueJson toJson(QueueStatus queue) {
         return new QueueJson(
-                queue.reason(),
+                queue.reason().text(),
                 queue.ahead().isPresent() ? (Integer) queue.ahead().getAsInt() : null,
-                queue.expectedStart().orElse(null));
+                queue.expectedStart().orElse(null),
+                queue.reason().toField());
     }
 
     private static QueueStatus queue(QueueJson json) {
         return new QueueStatus(
-                json.reason(),
+                Message.read(json.reason(), json.reasonMessage()),
                 json.ahead() == null ? OptionalInt.empty() : OptionalInt.of(json.ahead()),
                 Optional.ofNullable(json.expectedStart()));
     }
@@ -246,13 +248,14 @@ public final class NodeMessageCodec {
                 parts.lastLines(),
                 end.workspace()
                         .map(it -> new WorkspaceJson(it.saved(), it.bytes()))
-                        .orElse(null));
+                        .orElse(null),
+                parts.message());
     }
 
     static End end(EndJson json) {
         int status = Optional.ofNullable(json.status()).orElse(0);
         List<String> lines = Optional.ofNullable(json.lastLines()).orElse(List.of());
-        return new EndParts(json.kind(), json.text(), status, lines)
+        return new EndParts(json.kind(), json.text(), status, lines, json.message())
                 .end()
                 .with(Optional.ofNullable(json.workspace()).map(it -> new Workspace(it.saved(), it.bytes())));
     }

@@ -14,6 +14,7 @@ import org.carrel.cluster.ServiceStatus;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.session.sharing.SharingJson;
 import org.jspecify.annotations.Nullable;
 
@@ -214,7 +215,8 @@ public final class NodeMessages {
             String text,
             @Nullable Integer status,
             @Nullable List<String> lastLines,
-            @Nullable WorkspaceJson workspace) {}
+            @Nullable WorkspaceJson workspace,
+            @Nullable Message message) {}
 
     record WorkspaceJson(boolean saved, long bytes) {}
 
@@ -259,5 +261,6 @@ public final class NodeMessages {
     record QueueJson(
             String reason,
             @Nullable Integer ahead,
-            @Nullable Instant expectedStart) {}
+            @Nullable Instant expectedStart,
+            @Nullable Message reasonMessage) {}
 }

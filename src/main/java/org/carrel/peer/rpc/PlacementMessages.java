@@ -22,6 +22,7 @@ import org.carrel.domain.placement.KeyLockCall;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.peer.rpc.NodeMessages.EndJson;
 import org.carrel.peer.rpc.NodeMessages.Key;
 import org.carrel.peer.rpc.NodeMessages.SessionJson;
@@ -33,8 +34,9 @@ final class PlacementMessages {
     /// The maximum length of the name of a request or a caller.
     private static final int MAX_NAME_LENGTH = 200;
 
-    private static final String CHOICES_UNSUPPORTED = "the server runs an older version of Carrel that does not"
-            + " support the selected options; upgrade that server";
+    private static final Message CHOICES_UNSUPPORTED =
+            Message.plain("the server runs an older version of Carrel that does not"
+                    + " support the selected options; upgrade that server");
 
     private PlacementMessages() {}
 
@@ -252,10 +254,10 @@ final class PlacementMessages {
         }
     }
 
-    record Impossible(String why) implements OfAgent {
+    record Impossible(String why, @Nullable Message whyMessage) implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
-            return new NodeAnswer.Impossible(requireField(why, "why"));
+            return new NodeAnswer.Impossible(Message.read(requireField(why, "why"), whyMessage));
         }
     }
 
@@ -299,7 +301,8 @@ final class PlacementMessages {
             @Nullable String obstacle,
             @Nullable Boolean choices,
             @Nullable Boolean fresh,
-            @Nullable Boolean earlyStarts)
+            @Nullable Boolean earlyStarts,
+            @Nullable Message obstacleMessage)
             implements OfAgent {
         @Override
         public NodeAnswer nodeAnswer() {
@@ -314,7 +317,7 @@ final class PlacementMessages {
                     Math.max(0, before),
                     calledOff,
                     Boolean.TRUE.equals(warm),
-                    Optional.ofNullable(obstacle));
+                    Optional.ofNullable(obstacle).map(text -> Message.read(text, obstacleMessage)));
         }
     }
 
@@ -453,7 +456,7 @@ final class PlacementMessages {
             case NodeAnswer.Existing(var session) -> new Existing(NodeMessageCodec.toJson(session));
             case NodeAnswer.Full(var shortage, var again) -> new Full(shortage, again.toMillis());
             case NodeAnswer.Draining() -> new Draining();
-            case NodeAnswer.Impossible(var why) -> new Impossible(why);
+            case NodeAnswer.Impossible(var why) -> new Impossible(why.text(), why.toField());
             case NodeAnswer.Superseded(var by) -> new Superseded(FencingTokenJson.of(by));
             case NodeAnswer.Restarted(var epoch) -> new Restarted(epoch);
             case NodeAnswer.Withdrawn() -> new Withdrawn();
@@ -469,10 +472,11 @@ final class PlacementMessages {
                         report.waitersAhead(),
                         report.canceled(),
                         report.warm(),
-                        report.problem().orElse(null),
+                        report.problem().map(Message::text).orElse(null),
                         true,
                         true,
-                        true);
+                        true,
+                        report.problem().map(Message::toField).orElse(null));
             case NodeAnswer.Current now ->
                 throw new IllegalStateException("unexpected response to a placement request: " + now);
             case NodeAnswer.Nothing nothing ->

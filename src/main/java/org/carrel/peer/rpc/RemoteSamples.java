@@ -12,6 +12,7 @@ import org.carrel.cluster.view.Sample;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.StopEffect;
+import org.carrel.domain.text.Message;
 import org.carrel.peer.rpc.NodeMessages.SampleJson;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +99,7 @@ final class RemoteSamples {
         return switch (json.verdict()) {
             case "keep" -> new IdleVerdict.Keep(json.reason(), stopsAt, anyway);
             case "warn" -> new IdleVerdict.Warn(json.reason(), stopsAt, anyway);
-            case "stop" -> new IdleVerdict.Stop(json.reason());
+            case "stop" -> new IdleVerdict.Stop(Message.plain(json.reason()));
             default ->
                 throw new IllegalArgumentException(
                         "the node sent an idle check result that this version of Carrel does not recognize");

@@ -7,6 +7,7 @@ import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.SharingAnswer;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.peer.rpc.NodeMessages.SessionJson;
 import org.carrel.session.sharing.SharingJson;
@@ -79,18 +80,21 @@ final class ShareMessages {
 
     /// Contains either the updated session or the reason for a rejection.
     /// @param refused the reason why the change was rejected
-    record Answer(@Nullable SessionJson session, @Nullable String refused) {
+    record Answer(
+            @Nullable SessionJson session,
+            @Nullable String refused,
+            @Nullable Message refusedMessage) {
         static Answer of(SharingAnswer answer) {
             return switch (answer) {
-                case SharingAnswer.Done(var session) -> new Answer(NodeMessageCodec.toJson(session), null);
-                case SharingAnswer.Refused(var reason) -> new Answer(null, reason);
+                case SharingAnswer.Done(var session) -> new Answer(NodeMessageCodec.toJson(session), null, null);
+                case SharingAnswer.Refused(var reason) -> new Answer(null, reason.text(), reason.toField());
             };
         }
 
         SharingAnswer answer() {
             return refused == null
                     ? new SharingAnswer.Done(NodeMessageCodec.session(requireField(session, "session")))
-                    : new SharingAnswer.Refused(refused);
+                    : new SharingAnswer.Refused(Message.read(refused, refusedMessage));
         }
     }
 }

@@ -18,6 +18,7 @@ import org.carrel.config.Configuration;
 import org.carrel.config.RevisionStartup;
 import org.carrel.config.Settings;
 import org.carrel.domain.session.End;
+import org.carrel.domain.text.Message;
 import org.carrel.gateway.GatewayHandoff;
 import org.carrel.gateway.restart.ControlSocket;
 import org.carrel.gateway.restart.HandedConnection;
@@ -85,7 +86,10 @@ public final class ServerProcess {
             public void closing(Server server) throws InterruptedException {
                 server.agent().stopAcceptingSessions();
                 server.awaitIdleFronts(server.settings().operations().drain());
-                int remaining = server.agent().stopAll(new End.Stopped("the end of this node"), SESSION_STOP_TIMEOUT);
+                int remaining = server.agent()
+                        .stopAll(
+                                new End.Stopped(Message.of("end.shutdown", "stopped by the end of this node")),
+                                SESSION_STOP_TIMEOUT);
                 if (remaining > 0)
                     log.warn(
                             "some sessions did not stop before the timeout still_running={} timeout_s={}",

@@ -5,6 +5,7 @@ import org.carrel.base.http.RequestId;
 import org.carrel.cluster.view.StartOutlook;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
 import org.carrel.session.Starts;
@@ -30,7 +31,7 @@ public record CountingStarts(Starts starts, Metrics metrics) implements Starts {
     }
 
     @Override
-    public Optional<String> missingEngine(App app) {
+    public Optional<Message> missingEngine(App app) {
         return starts.missingEngine(app);
     }
 

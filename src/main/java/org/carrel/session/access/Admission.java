@@ -9,6 +9,7 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 
 /// Authorizes all traffic to a session, including local traffic. The agent that owns the session makes the decision.
 public interface Admission {
@@ -78,11 +79,11 @@ public interface Admission {
 
         /// The app closed the connection before responding. It may be exiting or being stopped.
         /// @param message a message for users, which must not contain an address
-        record ConnectionClosed(String message) implements ProxyFailure {}
+        record ConnectionClosed(Message message) implements ProxyFailure {}
 
         /// The app sent an invalid response.
         /// @param message a message for users, which must not contain an address
-        record InvalidResponse(String message) implements ProxyFailure {}
+        record InvalidResponse(Message message) implements ProxyFailure {}
 
         /// The user chose the app's own sign-out function. Forwarding the request would be useless, because
         /// Carrel would immediately sign the user in to the app again.
@@ -90,6 +91,6 @@ public interface Admission {
 
         /// The request was refused because it is cross-site, comes from the wrong web origin, or exceeds a
         /// limit.
-        record Refused(int status, String reason) implements ProxyFailure {}
+        record Refused(int status, Message reason) implements ProxyFailure {}
     }
 }

@@ -47,6 +47,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher;
@@ -496,7 +497,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     private final class SupervisorNode implements ForkParentSupervisor.Node, WarmSessionSupervisor.Node {
         @Override
         public StartResult start(SessionKey key, App app) throws InterruptedException {
-            Optional<String> full = agentContext.disk().findProblem();
+            Optional<Message> full = agentContext.disk().findProblem();
             if (full.isPresent()) return new StartResult.Impossible(full.get());
             return newSessions.start(key, app, new RequestId("keeper-" + AgentContext.newId()), Optional.empty());
         }

@@ -17,13 +17,15 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.node.RestartBackoff;
+import org.carrel.domain.text.Message;
 
 /// This node's checkouts of one app's branch. The node prepares both the live commit and the branch's newest commit,
 /// so it can switch at the moment when the cluster's record changes. It never offers another commit of the branch.
 ///
 /// One thread at a time calls [#update]. The other methods never block.
 final class BranchCheckouts {
-    private static final String NO_COMMIT = "waiting for a gateway to choose a commit of the app's branch";
+    private static final Message NO_COMMIT =
+            Message.plain("waiting for a gateway to choose a commit of the app's branch");
 
     private final String key;
     private final Source source;
@@ -37,13 +39,13 @@ final class BranchCheckouts {
     interface Preparation {
         /// @param keep the directories that must not be deleted
         /// @return the reason for the failure, or empty on success
-        Optional<String> run(Source commit, Path target, Set<Path> keep, Consumer<String> progress)
+        Optional<String> run(Source commit, Path target, Set<Path> keep, Consumer<Message> progress)
                 throws InterruptedException;
     }
 
     private sealed interface Checkout {}
 
-    private record Downloading(String progress) implements Checkout {}
+    private record Downloading(Message progress) implements Checkout {}
 
     private record Ready(Path files, long nextCheckNanos) implements Checkout {}
 
@@ -80,13 +82,13 @@ final class BranchCheckouts {
                 .orElseGet(() -> new AppCatalog.Entry(app, Optional.of(problem())));
     }
 
-    private String problem() {
+    private Message problem() {
         return commits.get().needed().stream()
                 .findFirst()
                 .map(checkouts::get)
                 .map(checkout -> switch (checkout) {
                     case Downloading downloading -> downloading.progress();
-                    case Failed failed -> failed.reason();
+                    case Failed failed -> Message.plain(failed.reason());
                     case Ready _ -> NO_COMMIT;
                 })
                 .orElse(NO_COMMIT);

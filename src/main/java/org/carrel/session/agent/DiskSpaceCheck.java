@@ -12,6 +12,7 @@ import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.base.AlertType;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 
 /// Checks whether the state directory's disk is writable and has enough space for new sessions. A failed check does not
 /// affect running sessions. This class is thread-safe.
@@ -49,8 +50,8 @@ final class DiskSpaceCheck implements AlertSource {
     ///
     /// After a write has failed, each call attempts a test write. As soon as a test write succeeds, the node
     /// accepts sessions again.
-    Optional<String> findProblem() {
-        return check().map(Alert::what);
+    Optional<Message> findProblem() {
+        return check().map(Alert::message);
     }
 
     private Optional<Alert> check() {

@@ -30,6 +30,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.RestartBackoff;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.launch.UserHomes;
@@ -59,7 +60,8 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     /// uses, are kept regardless of this limit.
     private static final int RETAINED_REVISIONS = 2;
 
-    private static final String PENDING_MESSAGE = "the app's files are waiting to be downloaded";
+    private static final Message PENDING_MESSAGE =
+            Message.of("download.pending", "the app's files are waiting to be downloaded");
 
     private static final Logger log = LoggerFactory.getLogger(DownloadingAppCatalog.class);
 
@@ -93,7 +95,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     /// @param failures the number of consecutive failed downloads
     /// @param nextCheckNanos the earliest time of the next check, as a `System.nanoTime` value
     private record DownloadState(
-            Source wanted, Optional<Path> files, Optional<String> problem, int failures, long nextCheckNanos) {}
+            Source wanted, Optional<Path> files, Optional<Message> problem, int failures, long nextCheckNanos) {}
 
     /// The download error of each app that is still served from a previous revision.
     private final Map<AppId, String> updateErrors = new ConcurrentHashMap<>();
@@ -244,7 +246,13 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     private void check(App app, Source source) throws InterruptedException {
         Optional<SourceDirectory> directory = directoryOf(app);
         if (directory.isEmpty()) {
-            put(app, source, Optional.empty(), Optional.of("this node does not run the app"), 0, Duration.ZERO);
+            put(
+                    app,
+                    source,
+                    Optional.empty(),
+                    Optional.of(Message.plain("this node does not run the app")),
+                    0,
+                    Duration.ZERO);
         } else if (source.branch().isPresent()) checkBranch(app, directory.get());
         else checkRevision(app, source, directory.get());
         recordServedFiles(app.id());
@@ -301,7 +309,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
             // Earlier versions did not record the revision in service.
             Optional<Path> previous = lastServedFiles(app.id(), all).or(all::newestFixedRevision);
             int failures = same ? known.orElseThrow().failures() : 0;
-            Consumer<String> progress =
+            Consumer<Message> progress =
                     how -> put(app, source, previous, problemUnlessUsable(previous, how), failures, CHECK_INTERVAL);
             Optional<String> failure =
                     download(app, source, all, files, previous.map(Set::of).orElse(Set.of()), progress);
@@ -312,7 +320,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
                         app,
                         source,
                         previous,
-                        problemUnlessUsable(previous, reason),
+                        problemUnlessUsable(previous, Message.plain(reason)),
                         failures + 1,
                         RestartBackoff.delay(failures + 1));
                 return;
@@ -323,7 +331,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
                 app,
                 source,
                 Optional.of(files),
-                problemCheck.apply(app.withDirectory(files.toString())),
+                problemCheck.apply(app.withDirectory(files.toString())).map(Message::plain),
                 0,
                 PROBLEM_CACHE_TIME);
     }
@@ -340,7 +348,7 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
 
     /// Downloads a revision unless it is already complete, and returns the reason if that fails.
     private Optional<String> download(
-            App app, Source source, SourceDirectory all, Path target, Set<Path> keep, Consumer<String> progress)
+            App app, Source source, SourceDirectory all, Path target, Set<Path> keep, Consumer<Message> progress)
             throws InterruptedException {
         if (SourceFetcher.isComplete(target)) return Optional.empty();
         progress.accept(PENDING_MESSAGE);
@@ -355,12 +363,12 @@ public final class DownloadingAppCatalog extends ForwardingAppCatalog implements
     }
 
     /// Returns the problem to report, or empty if sessions can start from a previous revision.
-    private static Optional<String> problemUnlessUsable(Optional<Path> previous, String reason) {
+    private static Optional<Message> problemUnlessUsable(Optional<Path> previous, Message reason) {
         return previous.isPresent() ? Optional.empty() : Optional.of(reason);
     }
 
     private void put(
-            App app, Source source, Optional<Path> files, Optional<String> problem, int failures, Duration pause) {
+            App app, Source source, Optional<Path> files, Optional<Message> problem, int failures, Duration pause) {
         downloads.put(
                 app.id(), new DownloadState(source, files, problem, failures, System.nanoTime() + pause.toNanos()));
         branches.remove(app.id());

@@ -15,6 +15,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.EngineWorkloads;
 import org.carrel.launch.Launcher.WorkloadStatus;
@@ -27,7 +28,7 @@ record EngineWatcher(AgentContext agentContext, EngineWorkloads engine, Handle h
     /// How long a warm session may be disconnected before it is replaced.
     static final Duration WARM_RECONNECT_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final End WARM_DISCONNECTED = new End.Lost("the warm session did not reconnect");
+    private static final End WARM_DISCONNECTED = End.Lost.because(Message.plain("the warm session did not reconnect"));
 
     /// Returns empty if the session does not run on an engine. For a seat, returns the seat's shared session.
     static Optional<EngineWatcher> of(AgentContext agentContext, SessionId id, Workload workload) {
@@ -72,7 +73,7 @@ record EngineWatcher(AgentContext agentContext, EngineWorkloads engine, Handle h
     void check(Session session) throws InterruptedException {
         Instant now = agentContext.now();
         if (timeLimit().filter(limit -> !now.isBefore(limit.stopsAt())).isPresent()) {
-            End end = new Termination(Termination.Cause.TIME_LIMIT, "").toEnd(true, List.of());
+            End end = new Termination(Termination.Cause.TIME_LIMIT, Message.EMPTY).toEnd(true, List.of());
             agentContext.send(new NodeEvent.Stop(session.id(), end));
         }
         if (!session.owner().is(Role.WARM) && !session.owner().is(Role.SHARED)) return;

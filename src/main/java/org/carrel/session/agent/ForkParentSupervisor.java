@@ -32,6 +32,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.LocalLauncher;
 import org.carrel.session.StartResult;
@@ -69,7 +70,8 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /// The interval between checks while no app on this node uses forking.
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
-    private static final End OUT_OF_DATE = new End.Stopped("this node: no new session needs this parent");
+    private static final End OUT_OF_DATE =
+            new End.Stopped(Message.of("end.outdated", "stopped by this node: no new session needs this parent"));
     private static final Logger log = LoggerFactory.getLogger(ForkParentSupervisor.class);
 
     /// The node operations that the supervisor needs.
@@ -255,12 +257,12 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
         switch (node.start(key, app.neverIdle())) {
             case StartResult.Granted(var session) -> recordStart(app.id(), last, session);
             case StartResult.Existing(var session) -> recordStart(app.id(), last, session);
-            case StartResult.Full(var shortage, var later) -> recordFailure(app.id(), last, List.of(shortage));
+            case StartResult.Full(var shortage, var later) -> recordFailure(app.id(), last, List.of(shortage.text()));
             case StartResult.Limited limited ->
                 throw new IllegalStateException(
                         "the agent unexpectedly reported that a quota was exceeded: " + limited);
             case StartResult.Draining() -> {}
-            case StartResult.Impossible(var cause) -> recordFailure(app.id(), last, List.of(cause));
+            case StartResult.Impossible(var cause) -> recordFailure(app.id(), last, List.of(cause.text()));
             case StartResult.Waiting waiting ->
                 throw new IllegalStateException(
                         "the agent unexpectedly put the start request in the waiting queue: " + waiting);
@@ -308,7 +310,7 @@ final class ForkParentSupervisor implements AlertSource, AutoCloseable {
                 .map(Session::state)
                 .filter(Ended.class::isInstance)
                 .map(state -> switch (((Ended) state).end()) {
-                    case End.Failed(var cause, var lines) -> lines.isEmpty() ? List.of(cause) : lines;
+                    case End.Failed(var cause, var lines) -> lines.isEmpty() ? List.of(cause.text()) : lines;
                     case End.Exited exited -> exited.lastLines();
                     case End.Stopped _, End.Idle _, End.Lost _ -> List.<String>of();
                 })

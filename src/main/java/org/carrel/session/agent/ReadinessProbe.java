@@ -10,6 +10,7 @@ import java.util.List;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.client.HttpExchange;
 import org.carrel.domain.machine.Endpoint;
+import org.carrel.domain.text.Message;
 import org.carrel.session.access.SocketOwner;
 import org.carrel.session.kind.KindDriver;
 
@@ -33,7 +34,21 @@ final class ReadinessProbe {
         try (SocketChannel channel = SocketOwner.connect(endpoint)) {
             return HttpExchange.requestStatus(channel, method, path, lines);
         } catch (EOFException closed) {
-            throw new IOException("the app closed the connection before responding", closed);
+            throw new ClosedEarly(closed);
+        }
+    }
+
+    private static final class ClosedEarly extends IOException implements Message.Carrier {
+        private static final Message MESSAGE =
+                Message.of("probe.closed", "the app closed the connection before responding");
+
+        ClosedEarly(EOFException cause) {
+            super(MESSAGE.text(), cause);
+        }
+
+        @Override
+        public Message message() {
+            return MESSAGE;
         }
     }
 

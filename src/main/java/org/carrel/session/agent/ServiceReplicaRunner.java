@@ -14,6 +14,7 @@ import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.session.StartResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +99,7 @@ final class ServiceReplicaRunner {
     private static Optional<String> findProblem(Optional<AppCatalog.Entry> entry) {
         if (entry.isEmpty()) return Optional.of("the app no longer exists on this node");
         if (entry.get().app().service().isEmpty()) return Optional.of("the app is no longer a service");
-        return entry.get().problem();
+        return entry.get().problem().map(Message::text);
     }
 
     private void start(App app) throws InterruptedException {
@@ -106,12 +107,12 @@ final class ServiceReplicaRunner {
         switch (node.start(key)) {
             case StartResult.Granted(var session) -> live = Optional.of(session);
             case StartResult.Existing(var session) -> live = Optional.of(session);
-            case StartResult.Full(var shortage, var later) -> onFailure(shortage);
+            case StartResult.Full(var shortage, var later) -> onFailure(shortage.text());
             case StartResult.Limited limited ->
                 throw new IllegalStateException(
                         "the agent unexpectedly reported that a quota was exceeded: " + limited);
             case StartResult.Draining() -> scheduleRetry("the node is being drained", Level.INFO);
-            case StartResult.Impossible(var cause) -> onFailure(cause);
+            case StartResult.Impossible(var cause) -> onFailure(cause.text());
             case StartResult.Waiting waiting ->
                 throw new IllegalStateException(
                         "the agent unexpectedly put the start request in the waiting queue: " + waiting);

@@ -24,6 +24,7 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
@@ -151,20 +152,25 @@ final class SessionAdoption {
     private SessionState recoverState(SessionRecord record) {
         if (record.endedAt().isPresent())
             return new Ended(
-                    record.end().orElse(new End.Lost("the cause is unknown")),
+                    record.end().orElse(End.Lost.because(Message.of("end.unknown", "the cause is unknown"))),
                     record.endedAt().get());
         Optional<Handle> handle = record.handle();
         if (handle.isEmpty())
             return endedState(
                     record,
                     new End.Failed(
-                            "Carrel stopped while the session was starting; start the session again", List.of()));
+                            Message.of(
+                                    "end.interrupted",
+                                    "Carrel stopped while the session was starting; start the session again"),
+                            List.of()));
         WorkloadStatus status = agentContext.inspect(handle.get());
         if (status instanceof WorkloadStatus.Vanished && !agentContext.runsOnEngine(record.id()))
             return endedState(
                     record,
-                    new End.Lost(
-                            "the session's process was gone after Carrel restarted; the server may have rebooted"));
+                    new End.Lost(Message.of(
+                            "end.rebooted",
+                            "lost: the session's process was gone after Carrel restarted; the server may"
+                                    + " have rebooted")));
         Optional<End> end = record.readyAt().isPresent()
                 ? agentContext.ends().afterReady(record.id(), status)
                 : agentContext.ends().beforeReady(record.id(), status);

@@ -40,6 +40,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.StopEffect;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
@@ -329,8 +330,8 @@ final class SessionMonitor implements AutoCloseable {
         runtime.pauseIdleTime(nonNegative(Duration.between(lastSampledAt, now)), now);
         Duration age = nonNegative(Duration.between(runtime.record().readyAt().orElse(now), now));
         IdleVerdict verdict = IdleDecision.decideWithoutUsage(idlePolicy(target), age, now);
-        if (verdict instanceof IdleVerdict.Stop(var reason))
-            eventLoop.send(new NodeEvent.Stop(session.id(), new End.Idle(reason)));
+        if (verdict instanceof IdleVerdict.Stop stop)
+            eventLoop.send(new NodeEvent.Stop(session.id(), End.Idle.because(stop.message())));
         UsageHistory history = histories.computeIfAbsent(session.id(), _ -> new UsageHistory());
         return new Sample(
                 history.cpuPercent(),
@@ -398,8 +399,12 @@ final class SessionMonitor implements AutoCloseable {
         // Stop the session only if it is known not to be busy and no input has arrived during this check.
         boolean sure =
                 measurement.depth() == Depth.FULL && usageHistory.hasCpuRate() && lastInput.equals(runtime.lastInput());
-        if (verdict instanceof IdleVerdict.Stop(var reason) && sure)
-            eventLoop.send(new NodeEvent.Stop(session.id(), new End.Idle(reason + unseenKill(session, lastInput))));
+        if (verdict instanceof IdleVerdict.Stop stop && sure)
+            eventLoop.send(new NodeEvent.Stop(
+                    session.id(),
+                    End.Idle.because(unseenKill(session, lastInput)
+                            .map(stop.message()::then)
+                            .orElse(stop.message()))));
         return new Sample(
                         usageHistory.cpuPercent(),
                         measurement.usage().pssBytes(),
@@ -434,8 +439,9 @@ final class SessionMonitor implements AutoCloseable {
         boolean suspends = agentContext.isAttached(target.workload().handle()) || suspends(target.session());
         if (!draining || !suspends || IdleDecision.isBusy(useSignals.working(), useSignals.cpuPercent()))
             return Optional.empty();
-        return Optional.of(new IdleVerdict.Stop(
-                "the server is being drained: the session was suspended and will resume when you open it again"));
+        return Optional.of(new IdleVerdict.Stop(Message.of(
+                "end.drained",
+                "the server is being drained: the session was suspended and will resume when" + " you open it again")));
     }
 
     private Optional<IdleVerdict> visitorLeftVerdict(SampleTarget target, ActivitySignals useSignals, Instant now) {
@@ -463,11 +469,8 @@ final class SessionMonitor implements AutoCloseable {
     }
 
     /// Returns a suffix for the stop message if a process was killed while the user was away.
-    private static String unseenKill(Session session, Instant lastInput) {
-        return session.memoryKill()
-                .filter(kill -> kill.at().isAfter(lastInput))
-                .map(kill -> "; " + kill.sentence())
-                .orElse("");
+    private static Optional<Message> unseenKill(Session session, Instant lastInput) {
+        return session.memoryKill().filter(kill -> kill.at().isAfter(lastInput)).map(kill -> kill.message());
     }
 
     private static Duration nonNegative(Duration duration) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.carrel.base.http.Header;
+import org.carrel.base.json.Json;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
@@ -26,11 +27,13 @@ import org.carrel.domain.machine.Guarantees;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.session.Workspace;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.session.kind.KindDriver.Probe;
@@ -158,17 +161,11 @@ final class SessionRecordFormat {
     }
 
     private static void put(ObjectNode tree, End end) {
-        switch (end) {
-            case End.Stopped(var by, var _) -> tree.put("is", "stopped").put("text", by);
-            case End.Idle(var reason, var _) -> tree.put("is", "idle").put("text", reason);
-            case End.Exited(var status, var lines, var cause) -> {
-                lines(tree.put("is", "exited").put("status", status), lines);
-                if (!cause.isEmpty()) tree.put("text", cause);
-            }
-            case End.Failed(var cause, var lines) ->
-                lines(tree.put("is", "failed").put("text", cause), lines);
-            case End.Lost(var how) -> tree.put("is", "lost").put("text", how);
-        }
+        EndParts parts = EndParts.of(end);
+        tree.put("is", parts.kind()).put("text", parts.text());
+        if (end instanceof End.Exited) tree.put("status", parts.status());
+        if (end instanceof End.Exited || end instanceof End.Failed) lines(tree, parts.lastLines());
+        if (parts.message() != null) tree.set("message", JSON.valueToTree(parts.message()));
         end.workspace()
                 .ifPresent(it ->
                         tree.putObject("workspace").put("saved", it.saved()).put("bytes", it.bytes()));
@@ -276,11 +273,16 @@ final class SessionRecordFormat {
                 it -> new Workspace(
                         it.path("saved").asBoolean(), it.path("bytes").asLong()));
         return switch (is) {
-            case "stopped" -> new End.Stopped(text, workspace);
-            case "idle" -> new End.Idle(text, workspace);
-            case "exited" -> new End.Exited(tree.path("status").asInt(), lines, text);
-            case "failed" -> new End.Failed(text, lines);
-            case "lost" -> new End.Lost(text);
+            case "stopped", "idle", "exited", "failed", "lost" ->
+                new EndParts(
+                                is,
+                                text,
+                                tree.path("status").asInt(),
+                                lines,
+                                Json.readOptional(tree.path("message"), Message.class)
+                                        .orElse(null))
+                        .end()
+                        .with(workspace);
             default -> throw new IllegalArgumentException("unknown type of session end: " + is);
         };
     }

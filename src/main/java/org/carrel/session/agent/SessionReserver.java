@@ -20,6 +20,7 @@ import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.session.StartResult;
@@ -37,12 +38,13 @@ record SessionReserver(
         GuestMonitor guests,
         SessionMonitor sessionMonitor,
         WarmSessionSupervisor warmSupervisor) {
-    private static final String BUSY = "the request timed out because this server is busy; try again in a moment";
+    static final Message BUSY =
+            Message.of("start.busy", "the request timed out because this server is busy; try again in a moment");
 
     /// See `Agent.start`.
     StartResult start(SessionKey key, RequestId requestId) throws InterruptedException {
         Optional<AppCatalog.Entry> entry = appCatalog.find(key);
-        Optional<String> problem = findProblem(key, entry, Selection.NONE);
+        Optional<Message> problem = findProblem(key, entry, Selection.NONE);
         if (entry.isEmpty() || problem.isPresent()) {
             // Return an existing session even if new sessions cannot start.
             Optional<Session> live = findLiveSession(key);
@@ -62,25 +64,29 @@ record SessionReserver(
         return fingerprint;
     }
 
-    private Optional<String> findProblem(SessionKey key, Optional<AppCatalog.Entry> entry, Selection selection) {
+    private Optional<Message> findProblem(SessionKey key, Optional<AppCatalog.Entry> entry, Selection selection) {
         AppId app = key.app();
         if (entry.isEmpty())
-            return Optional.of("app " + app + " was not found on "
-                    + agentContext.settings().node() + "; check the list of apps");
+            return Optional.of(Message.of(
+                    "start.no-app-on-node",
+                    "app {app} was not found on {node}; check the list of apps",
+                    app,
+                    agentContext.settings().node()));
         boolean service = entry.get().app().service().isPresent();
         if (service && !isLocalReplica(key, entry.get().app()))
-            return Optional.of(app + " is a service; only an administrator can start it, by running `carrel launch`");
+            return Optional.of(Message.plain(
+                    app + " is a service; only an administrator can start it, by running `carrel launch`"));
         if (key.owner() instanceof Visitor
                 && entry.get().app().audience().visitors().isEmpty())
-            return Optional.of(app + " is not open to anonymous visitors");
+            return Optional.of(Message.plain(app + " is not open to anonymous visitors"));
         if (key.owner() instanceof UserId user
                 && AccessPolicy.isUndecided(user, entry.get().app().audience(), users))
-            return Optional.of(
-                    agentContext.settings().node() + " does not have the current settings yet; try again later");
+            return Optional.of(Message.plain(
+                    agentContext.settings().node() + " does not have the current settings yet; try again later"));
         boolean isApiProcess = ServiceKeys.isApiProcess(key)
                 && entry.get().app().launching().published().isPresent();
         if (!service && !isApiProcess && !(key.owner() instanceof UserId || key.owner() instanceof Visitor))
-            return Optional.of(app + " is not a service");
+            return Optional.of(Message.plain(app + " is not a service"));
         App wanted = entry.get().app();
         Optional<KindDriver> kind = Optional.ofNullable(agentContext.kinds().get(wanted.kind()));
         return entry.get()
@@ -88,7 +94,11 @@ record SessionReserver(
                 .or(agentContext.disk()::findProblem)
                 .or(() -> wanted.choices()
                         .validationError(selection)
-                        .map(no -> "on " + agentContext.settings().node() + " " + no))
+                        .map(no -> Message.of(
+                                "choice.on-node",
+                                "on {node} {why}",
+                                agentContext.settings().node(),
+                                no)))
                 .or(() -> AttachedSessionRules.findProblem(key, wanted, kind, viewPublisher.current()));
     }
 
@@ -104,7 +114,7 @@ record SessionReserver(
         return switch (call) {
             case PlacementCall.Query(var ask, var selection) -> {
                 Optional<AppCatalog.Entry> entry = appCatalog.find(ask.key());
-                Optional<String> problem = findProblem(ask.key(), entry, selection);
+                Optional<Message> problem = findProblem(ask.key(), entry, selection);
                 if (entry.isPresent())
                     guests.expect(ask.key().owner(), entry.get().app());
                 // Warm sessions have the default options, so they cannot serve a request for other options.
@@ -141,9 +151,11 @@ record SessionReserver(
     }
 
     /// A problem ends the placement at once, whereas a lack of capacity would make it wait.
-    private static Optional<String> earlyStartProblem(Selection selection, NodeAnswer.Report report) {
+    private static Optional<Message> earlyStartProblem(Selection selection, NodeAnswer.Report report) {
         boolean isNeeded = !report.hasRoom() || report.waitersAhead() > 0;
-        return selection.isEarlyStart() && isNeeded ? Optional.of("no spare capacity") : Optional.empty();
+        return selection.isEarlyStart() && isNeeded
+                ? Optional.of(Message.plain("no spare capacity"))
+                : Optional.empty();
     }
 
     /// If a course started the session early, makes it an ordinary session. The record is written before the first
@@ -168,7 +180,7 @@ record SessionReserver(
     private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
         SessionKey key = reserve.key();
         Optional<AppCatalog.Entry> entry = appCatalog.find(key);
-        Optional<String> problem = findProblem(key, entry, reserve.selection());
+        Optional<Message> problem = findProblem(key, entry, reserve.selection());
         if (entry.isPresent() && problem.isEmpty()) {
             guests.expect(key.owner(), entry.get().app());
             App app = entry.get().app().withSelection(reserve.selection());
@@ -221,7 +233,8 @@ record SessionReserver(
         return switch (answer) {
             case NodeAnswer.Granted(var session) -> new StartResult.Granted(session);
             case NodeAnswer.Existing(var session) -> new StartResult.Existing(session);
-            case NodeAnswer.Full(var shortage, var retryAfter) -> new StartResult.Full(shortage, retryAfter);
+            case NodeAnswer.Full(var shortage, var retryAfter) ->
+                new StartResult.Full(Message.plain(shortage), retryAfter);
             case NodeAnswer.Draining() -> new StartResult.Draining();
             case NodeAnswer.Impossible(var reason) -> new StartResult.Impossible(reason);
             // A local start request has no fencing token and is never withdrawn.
@@ -234,7 +247,8 @@ record SessionReserver(
                         "internal error: a start request without an epoch received an unexpected response: "
                                 + restarted);
             case NodeAnswer.Withdrawn withdrawn ->
-                new StartResult.Impossible("this request was canceled; start the session again");
+                new StartResult.Impossible(
+                        Message.of("start.withdrawn", "this request was canceled; start the session again"));
             case NodeAnswer.Report report ->
                 throw new IllegalStateException("unexpected response to a start request: " + report);
             case NodeAnswer.Current now ->

@@ -17,6 +17,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.kind.KindDriver;
 import org.slf4j.Logger;
@@ -46,10 +47,10 @@ final class SessionSharing {
 
     SharingAnswer change(SessionId id, UserId by, SharingChange wanted) throws InterruptedException {
         Optional<Session> session = views.current().session(id);
-        if (session.isEmpty()) return new Refused("the session no longer exists");
+        if (session.isEmpty()) return new Refused(Message.of("share.gone", "the session no longer exists"));
         AppPermissions app = apps.rightsOf(session.get());
         SharingRules rules = app.audience().sharing();
-        Optional<String> problem =
+        Optional<Message> problem =
                 denial(session.get(), app, by, wanted).or(() -> findProblem(session.get(), wanted, rules));
         if (problem.isPresent()) return new Refused(problem.get());
         SharingChange change = wanted instanceof SharingChange.Ask(var role, var welcome)
@@ -58,28 +59,30 @@ final class SessionSharing {
         Optional<NodeAnswer> answer = eventLoop.request(new NodeEvent.Share(id, by, users.accountOf(by), change));
         if (answer.isPresent() && answer.get() instanceof NodeAnswer.Impossible(var reason)) return new Refused(reason);
         if (answer.isEmpty() || !(answer.get() instanceof NodeAnswer.Current(var now)) || now.isEmpty())
-            return new Refused("the request timed out because this server is busy; try again in a moment");
+            return new Refused(SessionReserver.BUSY);
         write(id);
         return new SharingAnswer.Done(now.get());
     }
 
     /// Returns the reason why the access policy denies the change, if it does. Revoking access is always allowed.
-    private Optional<String> denial(Session session, AppPermissions app, UserId by, SharingChange wanted) {
+    private Optional<Message> denial(Session session, AppPermissions app, UserId by, SharingChange wanted) {
         boolean grantsAccess = switch (wanted) {
             case SharingChange.Offer _, SharingChange.Join _, SharingChange.Ask _ -> true;
             case SharingChange.Answer answer -> answer.yes();
             case SharingChange.Dismiss _, SharingChange.Withdraw _, SharingChange.EndAll _ -> false;
         };
         if (grantsAccess && !AccessPolicy.ownerHasAccess(session, app, users))
-            return Optional.of("this session cannot be shared, because its owner no longer has access to the app");
+            return Optional.of(Message.of(
+                    "share.owner-lacks-access",
+                    "this session cannot be shared, because its owner no longer has access to the app"));
         if (wanted instanceof SharingChange.Join && !AccessPolicy.mayJoinByLink(by, app, users))
             return Optional.of(SharingAnswer.NOT_IN_AUDIENCE);
         return Optional.empty();
     }
 
-    private Optional<String> findProblem(Session session, SharingChange wanted, SharingRules rules) {
-        Optional<String> sharingIsOff =
-                Optional.of("sessions of this app cannot be shared, because its settings have share: false");
+    private Optional<Message> findProblem(Session session, SharingChange wanted, SharingRules rules) {
+        Optional<Message> sharingIsOff = Optional.of(Message.of(
+                "share.off", "sessions of this app cannot be shared, because its settings have share: false"));
         return switch (wanted) {
             case SharingChange.Offer offer -> rules.links() ? reasonNotShareable(session, offer.role()) : sharingIsOff;
             case SharingChange.Ask(var role, var isAdministrator) ->
@@ -93,30 +96,34 @@ final class SessionSharing {
     }
 
     /// Returns the reason why the session cannot be shared with this role, or empty if it can be shared.
-    private Optional<String> reasonNotShareable(Session session, ShareRole role) {
-        if (!(session.owner() instanceof UserId)) return Optional.of("only sessions of signed-in users can be shared");
+    private Optional<Message> reasonNotShareable(Session session, ShareRole role) {
+        if (!(session.owner() instanceof UserId))
+            return Optional.of(Message.of("share.needs-user", "only sessions of signed-in users can be shared"));
         Optional<SessionRecord> record = agentContext.recordOf(session.id());
         KindDriver driver = agentContext.kinds().get(session.kind());
         if (record.isEmpty() || driver == null)
-            return Optional.of("this session is not running; start the session again");
+            return Optional.of(Message.of("share.not-running", "this session is not running; start the session again"));
         if (record.get()
                 .handle()
                 .filter(it -> it.launcher().equals(Seats.LAUNCHER))
                 .isPresent())
-            return Optional.of(
-                    "this session cannot be shared, because a single process serves several users of this app");
+            return Optional.of(Message.of(
+                    "share.shared-process",
+                    "this session cannot be shared, because a single process serves several users of this app"));
         if (role == ShareRole.WORK) return Optional.empty();
         try {
             return driver.supportsViewers(record.get().served())
                     ? Optional.empty()
-                    : Optional.of("this app does not support view-only sharing; give full"
-                            + " access instead, or do not share the session");
+                    : Optional.of(Message.of(
+                            "share.no-viewers",
+                            "this app does not support view-only sharing; give full access instead, or do"
+                                    + " not share the session"));
         } catch (IOException noResponse) {
             log.info(
                     "could not check whether the app supports view-only sharing session={} cause=\"{}\"",
                     session.id(),
                     noResponse.getMessage());
-            return Optional.of("the app is busy; try again in a moment");
+            return Optional.of(Message.of("share.busy", "the app is busy; try again in a moment"));
         }
     }
 

@@ -20,6 +20,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.LocalLauncher;
@@ -76,7 +77,7 @@ record SessionShutdown(AgentContext agentContext) {
                 ? agentContext
                         .suspensions()
                         .withResult(draining.because(), sessionRuntime.get().record(), exit == Exit.KILLED)
-                : new End.Stopped("carrel");
+                : new End.Stopped(Message.of("end.by-carrel", "stopped by carrel"));
         agentContext.send(new NodeEvent.Gone(session.id(), end));
     }
 

@@ -37,6 +37,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Author;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
@@ -95,9 +96,11 @@ final class SessionStartup {
 
     private static final String ACCESS_TOKEN_VARIABLE = "CARREL_OIDC_ACCESS_TOKEN_FILE";
 
-    private static final String NOT_LISTENING_MESSAGE = "the app is not listening for connections";
-    private static final String NOT_CONNECTED_MESSAGE =
-            "the session did not connect to Carrel; ask an administrator to check the setting inside.address";
+    private static final Message NOT_LISTENING_MESSAGE =
+            Message.of("probe.not-listening", "the app is not listening for connections");
+    private static final Message NOT_CONNECTED_MESSAGE = Message.of(
+                    "engine.not-connected", "the session did not connect to Carrel")
+            .then(Message.of("engine.check-address", "ask an administrator to check the setting inside.address"));
     private static final Set<String> NOT_LISTENING_ERRORS = Set.of("Connection refused", "No such file or directory");
 
     private final AgentContext agentContext;
@@ -199,22 +202,34 @@ final class SessionStartup {
                 agentContext.send(new NodeEvent.Queued(id, Optional.of(queue)));
             agentContext.send(new NodeEvent.Launched(id, agentContext.workload(handle, endpoint)));
         } catch (LaunchException e) {
-            reportLaunchFailure(session, "could not launch the session: " + e.getMessage());
+            reportLaunchFailure(
+                    session, Message.of("launch.failed", "could not launch the session: {detail}", Message.from(e)));
         } catch (ClosedByInterruptException e) {
             throw new InterruptedException("the agent is shutting down");
         } catch (IOException e) {
             agentContext.disk().recordFailure(e);
-            reportLaunchFailure(
-                    session,
-                    agentContext.disk().findProblem().orElse("could not write the session record: " + e.getMessage()));
+            reportLaunchFailure(session, explainWriteFailure(e));
         } catch (IllegalArgumentException e) {
             // Kind drivers throw this exception if they cannot plan the launch, for example because the directory
             // contains no app.
-            reportLaunchFailure(session, "could not launch the app " + session.app() + ": " + e.getMessage());
+            reportLaunchFailure(session, explainLaunchFailure(session, e));
         } catch (RuntimeException e) {
             log.error("unexpected error while launching session session={} app={}", id, session.app(), e);
-            reportLaunchFailure(session, "could not launch the app " + session.app() + ": " + e.getMessage());
+            reportLaunchFailure(session, explainLaunchFailure(session, e));
         }
+    }
+
+    private Message explainWriteFailure(IOException failure) {
+        return agentContext
+                .disk()
+                .findProblem()
+                .orElse(Message.of(
+                        "launch.record-failed", "could not write the session record: {detail}", failure.getMessage()));
+    }
+
+    private static Message explainLaunchFailure(Session session, RuntimeException failure) {
+        return Message.of(
+                "launch.app-failed", "could not launch the app {app}: {detail}", session.app(), Message.from(failure));
     }
 
     private Author author(Session session) throws InterruptedException {
@@ -320,8 +335,7 @@ final class SessionStartup {
             throw new InterruptedException("the agent is shutting down");
         } catch (IOException e) {
             agentContext.disk().recordFailure(e);
-            String cause =
-                    agentContext.disk().findProblem().orElse("could not write the session record: " + e.getMessage());
+            Message cause = explainWriteFailure(e);
             agentContext.send(new NodeEvent.ProbeFailed(id, new End.Failed(cause, List.of())));
             return;
         }
@@ -359,7 +373,7 @@ final class SessionStartup {
     private boolean probeUntil(Instant deadline, SessionId id, Workload workload) throws InterruptedException {
         SessionRecord record = runtime(id).record();
         long startNanos = System.nanoTime();
-        String last = "the app did not respond";
+        Message last = Message.of("probe.no-response", "the app did not respond");
         while (isStarting(id)) {
             WorkloadStatus life = agentContext.inspect(workload.handle());
             if (life instanceof WorkloadStatus.Waiting) return false;
@@ -387,8 +401,11 @@ final class SessionStartup {
             if (attempt instanceof ProbeResult.NotReady(var reason)) last = reason;
             // A probe that the deadline cut short is inconclusive, so report the result of the previous probe.
             if (!agentContext.now().isBefore(deadline)) {
-                String cause =
-                        "the app was not ready within " + record.startTimeout().toSeconds() + " s: " + last;
+                Message cause = last.mapFirst(why -> Message.of(
+                        "end.not-ready-because",
+                        "the app was not ready within {time}: {why}",
+                        record.startTimeout().toSeconds() + " s",
+                        why));
                 agentContext.send(new NodeEvent.ProbeFailed(id, new End.Failed(cause, agentContext.lastLines(id))));
                 return true;
             }
@@ -424,10 +441,10 @@ final class SessionStartup {
         /// The app's server responds, but the process behind it is still starting.
         record BackendStarting() implements ProbeResult {}
 
-        record NotReady(String reason) implements ProbeResult {}
+        record NotReady(Message reason) implements ProbeResult {}
 
         /// The app rejected the session, and retrying will not help.
-        record Refused(String reason) implements ProbeResult {}
+        record Refused(Message reason) implements ProbeResult {}
 
         record Inconclusive() implements ProbeResult {}
     }
@@ -447,11 +464,13 @@ final class SessionStartup {
             return switch (listener(workload.handle(), port)) {
                 case WORKLOAD -> probeWithTimeout(workload, record, timeout);
                 case NOBODY -> new ProbeResult.NotReady(NOT_LISTENING_MESSAGE);
-                case STRANGER -> new ProbeResult.NotReady("port " + port.port() + " is in use by another process");
+                case STRANGER ->
+                    new ProbeResult.NotReady(
+                            Message.of("probe.port-in-use", "port {port} is in use by another process", port.port()));
             };
         } catch (IOException e) {
-            return new ProbeResult.NotReady(
-                    "could not determine which process is using port " + port.port() + ": " + e.getMessage());
+            return new ProbeResult.NotReady(Message.plain(
+                    "could not determine which process is using port " + port.port() + ": " + e.getMessage()));
         }
     }
 
@@ -469,17 +488,21 @@ final class SessionStartup {
                 } catch (TimeoutException e) {
                     boolean alive = isRunning(agentContext.inspect(workload.handle()));
                     if (!alive || !isStarting(record.id()))
-                        return new ProbeResult.NotReady("the app stopped during the readiness check");
+                        return new ProbeResult.NotReady(
+                                Message.of("probe.stopped", "the app stopped during the readiness check"));
                     if (System.nanoTime() <= deadlineNanos) continue;
                     if (timeout.compareTo(MIN_CONCLUSIVE_TIMEOUT) < 0) return new ProbeResult.Inconclusive();
-                    return new ProbeResult.NotReady(
-                            "the app accepted a connection but did not respond within " + timeout.toSeconds() + " s");
+                    return new ProbeResult.NotReady(Message.of(
+                            "probe.timeout",
+                            "the app accepted a connection but did not respond within {time}",
+                            timeout.toSeconds() + " s"));
                 }
             }
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
-            String reason = String.valueOf(cause instanceof IOException ? cause.getMessage() : cause);
-            return new ProbeResult.NotReady(NOT_LISTENING_ERRORS.contains(reason) ? NOT_LISTENING_MESSAGE : reason);
+            Message reason = cause instanceof IOException ? Message.from(cause) : Message.plain(String.valueOf(cause));
+            return new ProbeResult.NotReady(
+                    NOT_LISTENING_ERRORS.contains(reason.text()) ? NOT_LISTENING_MESSAGE : reason);
         } finally {
             asked.cancel(true);
         }
@@ -505,15 +528,17 @@ final class SessionStartup {
                 int status = ReadinessProbe.requestStatus("GET", workload.endpoint(), path, inject);
                 KindDriver driver = agentContext.kinds().get(record.kind());
                 Optional<String> refusal = driver == null ? Optional.empty() : driver.refusal(record.served(), inject);
-                if (refusal.isPresent()) yield new ProbeResult.Refused(refusal.get());
+                if (refusal.isPresent()) yield new ProbeResult.Refused(Message.plain(refusal.get()));
                 yield status >= from && status <= to
                         ? startBackend(workload.handle(), record, inject)
-                        : new ProbeResult.NotReady("the app responded with HTTP status " + status);
+                        : new ProbeResult.NotReady(
+                                Message.of("probe.status", "the app responded with HTTP status {status}", status));
             }
             case Probe.Greeting(var expectedPrefix, var bytes) ->
                 ReadinessProbe.readGreeting(workload.endpoint(), bytes).startsWith(expectedPrefix)
                         ? new ProbeResult.Success()
-                        : new ProbeResult.NotReady("the app's first message did not start with " + expectedPrefix);
+                        : new ProbeResult.NotReady(
+                                Message.plain("the app's first message did not start with " + expectedPrefix));
         };
     }
 
@@ -548,7 +573,7 @@ final class SessionStartup {
                 .isPresent();
     }
 
-    private void reportLaunchFailure(Session session, String cause) throws InterruptedException {
+    private void reportLaunchFailure(Session session, Message cause) throws InterruptedException {
         log.warn("could not launch session session={} app={} cause={}", session.id(), session.app(), cause);
         agentContext.send(
                 new NodeEvent.LaunchFailed(session.id(), new End.Failed(cause, agentContext.lastLines(session.id()))));

@@ -22,6 +22,7 @@ import org.carrel.domain.node.SwapShortage;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Sleep;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.MemoryControl;
 import org.carrel.session.WeeklyHours;
@@ -168,7 +169,7 @@ final class SleepMonitor implements AutoCloseable {
     /// Returns empty if the session's timeout has never been extended.
     private Optional<IdleVerdict> decideForEditor(
             Session session, Swap swap, IdlePolicy policy, ActivitySignals signals, Instant now) {
-        Optional<String> obstacle = obstacle(session, swap);
+        Optional<Message> obstacle = obstacle(session, swap);
         if (obstacle.isEmpty()) {
             lastExtendedAt.put(session.id(), now);
             return Optional.of(SleepRules.decideExtended(policy, signals, now));
@@ -183,13 +184,17 @@ final class SleepMonitor implements AutoCloseable {
     }
 
     /// Returns why an editor's timeout cannot be extended now.
-    private Optional<String> obstacle(Session session, Swap swap) {
-        if (!swap.space().exists()) return Optional.of("the session can no longer sleep");
+    private Optional<Message> obstacle(Session session, Swap swap) {
+        if (!swap.space().exists())
+            return Optional.of(Message.of("idle.cannot-sleep", "the session can no longer sleep"));
         if (view.nodes().stream().anyMatch(node -> node.name().equals(session.node()) && node.draining()))
-            return Optional.of("the server is being drained");
-        if (swap.displaced().contains(session.id())) return Optional.of("the server is short of swap space");
-        if (crowdedOut.contains(session.id())) return Optional.of("the server is short of memory");
-        if (spentHours.includes(session, agentContext.now())) return Optional.of("your weekly hours are used up");
+            return Optional.of(Message.of("idle.draining", "the server is being drained"));
+        if (swap.displaced().contains(session.id()))
+            return Optional.of(Message.of("idle.low-swap", "the server is short of swap space"));
+        if (crowdedOut.contains(session.id()))
+            return Optional.of(Message.of("idle.low-memory", "the server is short of memory"));
+        if (spentHours.includes(session, agentContext.now()))
+            return Optional.of(Message.of("idle.hours-spent", "your weekly hours are used up"));
         return Optional.empty();
     }
 

@@ -29,6 +29,7 @@ import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.BackgroundWorkloads.RunningWorkload;
@@ -117,19 +118,23 @@ final class SourceFetcher {
     /// @param unneeded the directories of old revisions to delete afterwards
     /// @param progress receives progress messages, each phrased as part of a sentence
     /// @return the reason for the failure, or empty on success
-    Optional<String> fetch(App app, Source source, Path target, List<Path> unneeded, Consumer<String> progress)
+    Optional<String> fetch(App app, Source source, Path target, List<Path> unneeded, Consumer<Message> progress)
             throws InterruptedException {
         log.info(
                 "downloading app files app={} from={} revision={}",
                 app.id(),
                 Excerpts.withoutCredentials(source.address()),
                 source.revision());
-        progress.accept("downloading the app's files");
+        progress.accept(Message.of("download.started", "downloading the app's files"));
         Optional<String> failure;
         try (RunningWorkload errand =
                 errands.start((id, endpoint) -> spec(id, endpoint, app, source, target, unneeded))) {
             failure = awaitCompletion(
-                    errand, "the download", TIMEOUT, line -> progress.accept("downloading the app's files: " + line));
+                    errand,
+                    "the download",
+                    TIMEOUT,
+                    line -> progress.accept(
+                            Message.of("download.progress", "downloading the app's files: {detail}", line)));
         } catch (LaunchException | IOException broken) {
             failure = Optional.of(String.valueOf(broken.getMessage()));
         }

@@ -7,6 +7,7 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Workspace;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.AttachedServer;
 import org.carrel.session.kind.KindDriver;
 import org.slf4j.Logger;
@@ -38,10 +39,10 @@ record Suspensions(AgentContext agentContext) {
                 reported(driver.get(), record).or(() -> wasKilled ? Optional.of(Workspace.LOST) : Optional.empty());
         if (workspace.equals(Optional.of(Workspace.LOST)))
             log.warn("could not save a session's workspace session={} killed={}", record.id(), wasKilled);
-        Optional<String> notice =
+        Optional<Message> notice =
                 workspace.filter(Workspace::saved).flatMap(_ -> driver.get().restoreNotice());
         return reason instanceof End.Idle idle && notice.isPresent()
-                ? new End.Idle(idle.why() + "; " + notice.get(), workspace)
+                ? new End.Idle(idle.message().then(notice.get()), workspace)
                 : reason.with(workspace);
     }
 

@@ -38,6 +38,7 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.AppImages;
 import org.carrel.launch.LaunchException;
@@ -74,7 +75,8 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
     /// An alert is raised when changes to an app's files have postponed its warm sessions this many times in a row.
     private static final int CHANGES_BEFORE_ALERT = 3;
 
-    private static final End NOT_NEEDED = new End.Stopped("this node: nobody had claimed it, and it was to go");
+    private static final End NOT_NEEDED = new End.Stopped(
+            Message.of("end.unclaimed", "stopped by this node: nobody had claimed it, and it was to go"));
     private static final Logger log = LoggerFactory.getLogger(WarmSessionSupervisor.class);
 
     /// The node operations that the supervisor needs.
@@ -296,7 +298,7 @@ final class WarmSessionSupervisor implements AlertSource, AutoCloseable {
                 return true;
             }
             case StartResult.Full _, StartResult.Draining _ -> scheduleRetry(app.id(), NODE_FULL_DELAY, 0, "");
-            case StartResult.Impossible(var reason) -> recordFailure(app.id(), reason);
+            case StartResult.Impossible(var reason) -> recordFailure(app.id(), reason.text());
             case StartResult.Limited limited ->
                 throw new IllegalStateException(
                         "the agent unexpectedly reported that a quota was exceeded: " + limited);

@@ -4,13 +4,16 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.Launcher.WorkloadStatus;
 
 /// Explains why a workload ended when Carrel had not stopped it.
 record WorkloadEnds(AgentContext agentContext) {
-    private static final String KILLED_ON_ENGINE =
-            "the process was killed (exit status 137), and the cluster gave no reason; start the session again";
-    private static final String MISSING_ON_ENGINE = "the session's pod or job does not exist; start the session again";
+    private static final Message KILLED_ON_ENGINE = Message.of(
+            "engine.killed",
+            "the process was killed (exit status 137), and the cluster gave no reason;" + " start the session again");
+    private static final Message MISSING_ON_ENGINE =
+            Message.of("engine.missing", "the session's pod or job does not exist; start the session again");
 
     /// Returns the end of a session that has not become ready, or empty if its workload has not ended.
     Optional<End> beforeReady(SessionId id, WorkloadStatus status) {
@@ -40,28 +43,39 @@ record WorkloadEnds(AgentContext agentContext) {
                 .causeOfEnd(id)
                 .filter(_ -> status != 0)
                 .map(kill -> wasReady
-                        ? new End.Exited(status, agentContext.lastLines(id), kill.sentence())
-                        : failed(id, kill.sentence()));
+                        ? new End.Exited(status, agentContext.lastLines(id), kill.message())
+                        : failed(id, kill.message()));
     }
 
     private End exited(SessionId id, int status, boolean wasReady) {
         // An engine reports a lack of memory explicitly, and it also kills processes for other reasons.
         if (status == End.Exited.KILLED && agentContext.runsOnEngine(id))
-            return wasReady ? new End.Lost(KILLED_ON_ENGINE) : failed(id, KILLED_ON_ENGINE);
+            return wasReady ? End.Lost.explainedBy(KILLED_ON_ENGINE) : failed(id, KILLED_ON_ENGINE);
         return wasReady
                 ? new End.Exited(status, agentContext.lastLines(id))
-                : failed(id, End.Exited.how(status) + " before the app was ready");
+                : failed(
+                        id,
+                        status == End.Exited.KILLED
+                                ? beforeReady(End.Exited.how(status))
+                                : Message.of(
+                                        "end.exited-early",
+                                        "the process exited with status {status} before the app was ready",
+                                        status));
     }
 
     private End vanished(SessionId id, boolean wasReady) {
         if (agentContext.runsOnEngine(id))
-            return wasReady ? new End.Lost(MISSING_ON_ENGINE) : failed(id, MISSING_ON_ENGINE);
+            return wasReady ? End.Lost.explainedBy(MISSING_ON_ENGINE) : failed(id, MISSING_ON_ENGINE);
         return wasReady
-                ? new End.Lost("the session's process disappeared unexpectedly")
-                : failed(id, "the process disappeared before the app was ready");
+                ? End.Lost.because(Message.of("end.disappeared", "the session's process disappeared unexpectedly"))
+                : failed(id, beforeReady(Message.of("launch.disappeared", "the process disappeared")));
     }
 
-    private End failed(SessionId id, String cause) {
+    private static Message beforeReady(Message what) {
+        return Message.of("end.before-ready", "{what} before the app was ready", what);
+    }
+
+    private End failed(SessionId id, Message cause) {
         return new End.Failed(cause, agentContext.lastLines(id));
     }
 }

@@ -64,7 +64,7 @@ public final class SessionAuditor implements AutoCloseable {
         }
         states.put(session.id(), new AuditState(session.owner(), true));
         if ((before == null || !before.ended()) && (!isNew || !at.isBefore(startedAt)))
-            audit.note(withSessionFields(session, Entry.of(EventType.SESSION_ENDED, endedBy(end), end.sentence())));
+            audit.note(withSessionFields(session, Entry.of(EventType.SESSION_ENDED, endedBy(end), end.message())));
     }
 
     private static Entry withSessionFields(Session session, Entry entry) {

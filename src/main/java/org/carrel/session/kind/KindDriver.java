@@ -20,6 +20,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.session.Workspace;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Signal;
@@ -139,7 +140,7 @@ public interface KindDriver {
 
     /// Returns text for the message that users see after an idle timeout, such as "RStudio will restore your R
     /// objects the next time you start it". The result is empty if the app restores nothing.
-    default Optional<String> restoreNotice() {
+    default Optional<Message> restoreNotice() {
         return Optional.empty();
     }
 
@@ -298,7 +299,7 @@ public interface KindDriver {
 
         record Starting() implements Backend {}
 
-        record Failed(String reason) implements Backend {}
+        record Failed(Message reason) implements Backend {}
     }
 
     sealed interface StopStep {

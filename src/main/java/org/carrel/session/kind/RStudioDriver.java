@@ -25,6 +25,7 @@ import org.carrel.domain.kind.ProxyRules.Prefix;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.session.SignOn;
 import org.carrel.domain.session.Workspace;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.launch.Launcher.EndpointType;
@@ -134,8 +135,9 @@ public final class RStudioDriver implements KindDriver {
     }
 
     @Override
-    public Optional<String> restoreNotice() {
-        return Optional.of("RStudio will restore your R objects the next time you start it");
+    public Optional<Message> restoreNotice() {
+        return Optional.of(
+                Message.of("rstudio.restores", "RStudio will restore your R objects the next time you start it"));
     }
 
     @Override
@@ -275,7 +277,8 @@ public final class RStudioDriver implements KindDriver {
     @Override
     public Backend startBackend(RunningSession served, List<Header> inject, StateFiles files) throws IOException {
         if (!isAttached(served) && PerSessionRserver.keepsExiting(files))
-            return new Backend.Failed("R exited while it was starting; check the session's log and your .Rprofile");
+            return new Backend.Failed(Message.of(
+                    "rstudio.exited", "R exited while it was starting; check the session's log and your .Rprofile"));
         try {
             List<String> headers = RStudioSignInCheck.headers(inject);
             int status = SocketHttp.send(served.endpoint(), "GET", START_R_PATH, headers, "", START_R_TIMEOUT)

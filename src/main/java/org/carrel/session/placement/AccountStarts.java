@@ -14,6 +14,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.Sessions;
@@ -31,8 +32,9 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
         implements Starts {
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final StartResult STILL_RUNNING = new StartResult.Impossible(
-            "a previous account with your user name still has a running session; try again in a minute");
+    private static final StartResult STILL_RUNNING = new StartResult.Impossible(Message.of(
+            "session.previous-account",
+            "a previous account with your user name still has a running session; try again" + " in a minute"));
 
     @Override
     public StartResult start(SessionRequest request) throws InterruptedException {
@@ -93,7 +95,7 @@ public record AccountStarts(Starts starts, Sessions sessions, Views views, UserS
     }
 
     @Override
-    public Optional<String> missingEngine(App app) {
+    public Optional<Message> missingEngine(App app) {
         return starts.missingEngine(app);
     }
 

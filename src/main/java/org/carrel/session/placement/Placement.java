@@ -22,6 +22,7 @@ import org.carrel.domain.placement.PlacementRequest;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.placement.PlacementState;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.session.Homes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -168,12 +169,13 @@ final class Placement {
                 step = placementState.on(event == null ? new PlacementEvent.Tick() : event, now());
             }
         } catch (InterruptedException closing) {
-            publish(new PlacementStage.Finished(new PlacementOutcome.Abandoned("this server is shutting down")));
+            publish(new PlacementStage.Finished(
+                    new PlacementOutcome.Abandoned(Message.of("start.shutting-down", "this server is shutting down"))));
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
             log.error("session placement failed unexpectedly key={} ticket={}", request.key(), ticket, broken);
-            publish(new PlacementStage.Finished(
-                    new PlacementOutcome.Unplaceable("an internal error occurred while choosing a server; try again")));
+            publish(new PlacementStage.Finished(new PlacementOutcome.Unplaceable(Message.of(
+                    "start.internal-error", "an internal error occurred while choosing a server; try again"))));
         } finally {
             permit.release();
             context.completion().accept(this);
@@ -193,7 +195,7 @@ final class Placement {
 
     private boolean finishIfCanceled(@Nullable PlacementEvent event) {
         if (!isCancellation(event)) return false;
-        publish(new PlacementStage.Finished(new PlacementOutcome.Abandoned("the user canceled the start")));
+        publish(new PlacementStage.Finished(new PlacementOutcome.Abandoned(PlacementOutcome.Abandoned.CANCELED)));
         return true;
     }
 

@@ -17,6 +17,7 @@ import org.carrel.domain.placement.KeyLockCall;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 import org.carrel.session.Homes;
 import org.carrel.session.Reservations;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ public final class PlacementCallHandler {
         };
     }
 
-    private static NodeAnswer withProblem(NodeAnswer answer, Optional<String> problem) {
+    private static NodeAnswer withProblem(NodeAnswer answer, Optional<Message> problem) {
         return problem.isPresent()
                         && answer instanceof NodeAnswer.Report report
                         && report.problem().isEmpty()
@@ -87,7 +88,7 @@ public final class PlacementCallHandler {
     /// Checks that this node can use the user's home directory, and then reserves the session. The check is
     /// necessary because the calling gateway may have outdated information about where the directory is.
     private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
-        Optional<String> problem = homes.homeProblem(reserve.key());
+        Optional<Message> problem = homes.homeProblem(reserve.key());
         if (problem.isPresent()) return Optional.of(new NodeAnswer.Impossible(problem.get()));
         Optional<NodeAnswer> answer = agent.answer(reserve);
         if (answer.isPresent() && answer.get() instanceof NodeAnswer.Granted(var session)) {

@@ -40,6 +40,7 @@ import org.carrel.domain.placement.PlacementStrategy;
 import org.carrel.domain.placement.WarmSessionDistribution;
 import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.session.Homes;
@@ -186,20 +187,27 @@ public final class Placements implements Starts, AutoCloseable {
     @Override
     public StartResult start(SessionRequest start) throws InterruptedException {
         if (!isGateway.getAsBoolean())
-            return new StartResult.Impossible(
-                    "this node only runs sessions (role agent); send the request to a node with the gateway role");
+            return new StartResult.Impossible(Message.of(
+                    "start.not-a-gateway",
+                    "this node only runs sessions (role agent); send the request to a node with"
+                            + " the gateway role"));
         Optional<AppCatalog.Entry> entry = catalog.find(start.key().app());
         if (entry.isEmpty())
-            return new StartResult.Impossible("app " + start.key().app() + " was not found; check the list of apps");
-        Optional<String> unknown = entry.get().app().choices().validationError(start.selection());
+            return new StartResult.Impossible(Message.of(
+                    "start.no-app",
+                    "app {app} was not found; check the list of apps",
+                    start.key().app()));
+        Optional<Message> unknown = entry.get().app().choices().validationError(start.selection());
         if (unknown.isPresent()) return new StartResult.Impossible(unknown.get());
         App app = entry.get().app().withSelection(start.selection());
         Optional<NodeName> signedInNode = DirectSignInLocator.findNode(start.key(), app, views.current());
         if (signedInNode.isPresent()
                 && start.on().filter(on -> !on.equals(signedInNode.get())).isPresent())
-            return new StartResult.Impossible("you are signed in to RStudio directly on " + signedInNode.get()
-                    + ", and a second R process would write to the same files: open"
-                    + " the app on that server, or quit that session first");
+            return new StartResult.Impossible(Message.of(
+                    "start.signed-in-directly",
+                    "you are signed in to RStudio directly on {node}, and a second R process would"
+                            + " write to the same files: open the app on that server, or quit that session first",
+                    signedInNode.get()));
         Ticket ticket = new Ticket(start.key(), start.ticket());
         PlacementRequest request = toRequest(start.key(), app, start.on().or(() -> signedInNode));
         Placement fresh = new Placement(request, start.ticket().value(), nextPlacementId(), context);
@@ -207,7 +215,7 @@ public final class Placements implements Starts, AutoCloseable {
         Placement known = open.get(ticket);
         if (known != null) placement = known;
         else if (open.size() >= MAX_PLACEMENTS || countOpen(start.key().owner()) >= MAX_PLACEMENTS_PER_USER)
-            return new StartResult.Full("too many sessions are starting at once; try again in a moment", RETRY);
+            return new StartResult.Full(QuotaClient.OVERLOADED, RETRY);
         else {
             Optional<StartResult> objection = quotaClient.check(start, app);
             if (objection.isPresent()) return objection.get();
@@ -270,7 +278,8 @@ public final class Placements implements Starts, AutoCloseable {
         KnownNodes knownNodes = nodeTracker.current();
         List<NodeName> candidates = knownNodes.candidates(request);
         if (candidates.isEmpty())
-            return new StartOutlook.Nowhere(Eligibility.explainNoEligibleNode(knownNodes, request));
+            return new StartOutlook.Nowhere(
+                    Eligibility.explainNoEligibleNode(knownNodes, request).text());
         boolean room = candidates.stream()
                 .flatMap(node -> knownNodes.member(node).stream())
                 .anyMatch(member -> request.fitsIn(member.load()));
@@ -286,7 +295,7 @@ public final class Placements implements Starts, AutoCloseable {
     }
 
     @Override
-    public Optional<String> missingEngine(App app) {
+    public Optional<Message> missingEngine(App app) {
         return context.ready().isReady()
                 ? Eligibility.missingEngine(nodeTracker.current(), app.engine())
                 : Optional.empty();
@@ -354,7 +363,7 @@ public final class Placements implements Starts, AutoCloseable {
             case PlacementOutcome.Unplaceable(var reason) ->
                 isAllDraining() ? new StartResult.Draining() : new StartResult.Impossible(reason);
             case PlacementOutcome.Abandoned(var reason) ->
-                new StartResult.Impossible(reason + "; start the session again");
+                new StartResult.Impossible(reason.then(Message.of("advice.start-again", "start the session again")));
         };
     }
 
@@ -368,11 +377,12 @@ public final class Placements implements Starts, AutoCloseable {
         return context.ready().isReady() ? TIMEOUT : JOINING_TIMEOUT;
     }
 
-    private String describeDelay(PlacementStage placementStage, PlacementRequest request) {
-        if (!context.ready().isReady()) return me + " is still joining the cluster; try again in a moment";
+    private Message describeDelay(PlacementStage placementStage, PlacementRequest request) {
+        if (!context.ready().isReady())
+            return Message.of("start.node-joining", "{node} is still joining the cluster; try again in a moment", me);
         return placementStage instanceof PlacementStage.Queued
-                ? CapacityShortageMessage.of(nodeTracker.current(), request)
-                : placementStage.sentence();
+                ? Message.plain(CapacityShortageMessage.of(nodeTracker.current(), request))
+                : placementStage.message();
     }
 
     /// Waits up to `BUSY_TIMEOUT` while only high load delays the placement. A failed node initially looks like a

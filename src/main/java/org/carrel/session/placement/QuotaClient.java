@@ -31,6 +31,7 @@ import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.session.QuotaGrants;
 import org.carrel.session.SessionRequest;
@@ -49,6 +50,9 @@ final class QuotaClient {
     static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration RETRY = Duration.ofSeconds(5);
+
+    static final Message OVERLOADED =
+            Message.of("start.overloaded", "too many sessions are starting at once; try again in a moment");
 
     private record Request(SessionKey key, String ticket) {}
 
@@ -92,7 +96,7 @@ final class QuotaClient {
         // The quota server cannot be determined until the other nodes are known.
         Optional<StartResult> refusal = parts.ready().isReady()
                 ? requestPermit(start, limits)
-                : unanswered(start, "this server is still joining the cluster");
+                : unanswered(start, Message.of("start.joining", "this server is still joining the cluster"));
         return refusal.filter(any -> !returns).map(this::withEstimatedWait);
     }
 
@@ -138,7 +142,9 @@ final class QuotaClient {
         QuotaCall ask = new QuotaCall.Acquire(
                 start.key(), start.ticket().value(), limits, start.waits(), trackWaitTime(start), POLL_INTERVAL);
         Optional<NodeName> quotaServer = parts.nodeTracker().quotaServer();
-        if (quotaServer.isEmpty()) return unanswered(start, "no server that enforces session limits is reachable");
+        if (quotaServer.isEmpty())
+            return unanswered(
+                    start, Message.of("start.no-quota-server", "no server that enforces session limits is reachable"));
         try {
             PlacementReply reply = parts.calls().call(quotaServer.get(), new PlacementCall.ForQuota(ask));
             if (reply instanceof PlacementReply.OfQuota(var answer)) return check(start, makeRoom(start, answer));
@@ -149,7 +155,11 @@ final class QuotaClient {
                     quotaServer.get(),
                     unreachable.getMessage());
             return unanswered(
-                    start, quotaServer.get() + ", the server that enforces session limits, is not responding");
+                    start,
+                    Message.of(
+                            "start.quota-server-unreachable",
+                            "{node}, the server that enforces session limits, is not responding",
+                            quotaServer.get()));
         }
     }
 
@@ -192,21 +202,24 @@ final class QuotaClient {
                 if (limit.scope().isOneUsers())
                     yield Optional.of(new StartResult.Limited(new QuotaExceeded.Sessions(limit, used)));
                 yield Optional.of(new StartResult.Full(
-                        limit.describe() + (limit.max() == 1 ? " is" : " are") + " in use; try again later", RETRY));
+                        limit.max() == 1
+                                ? Message.of("limit.one-in-use", "{limit} is in use; try again later", limit.describe())
+                                : Message.of(
+                                        "limit.all-in-use", "{limit} are in use; try again later", limit.describe()),
+                        RETRY));
             }
-            case QuotaAnswer.Overloaded() ->
-                Optional.of(
-                        new StartResult.Full("too many sessions are starting at once; try again in a moment", RETRY));
+            case QuotaAnswer.Overloaded() -> Optional.of(new StartResult.Full(OVERLOADED, RETRY));
             case QuotaAnswer.Acknowledged() ->
                 throw new IllegalStateException("unexpected response to a quota request");
         };
     }
 
-    private static Optional<StartResult> unanswered(SessionRequest start, String reason) {
+    private static Optional<StartResult> unanswered(SessionRequest start, Message reason) {
         return Optional.of(
                 start.waits()
                         ? new StartResult.Waiting(new PlacementStage.Looking(), POLL_INTERVAL)
-                        : new StartResult.Full(reason + "; try again in a moment", RETRY));
+                        : new StartResult.Full(
+                                reason.then(Message.of("advice.retry-soon", "try again in a moment")), RETRY));
     }
 
     /// Releases the permit of a request that failed or was abandoned.

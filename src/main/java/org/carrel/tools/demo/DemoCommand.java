@@ -26,6 +26,7 @@ import org.carrel.config.MachineSize;
 import org.carrel.config.Settings;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.End;
+import org.carrel.domain.text.Message;
 import org.carrel.server.FeatureSet;
 import org.carrel.server.KindRegistry;
 import org.carrel.server.PrivilegedStartup;
@@ -387,7 +388,10 @@ public final class DemoCommand implements Callable<Integer> {
         @Override
         public void closing(Server server) throws InterruptedException {
             System.out.println("carrel: stopping the demo's sessions");
-            int left = server.agent().stopAll(new End.Stopped("the end of the demo"), SHUTDOWN_TIMEOUT);
+            int left = server.agent()
+                    .stopAll(
+                            new End.Stopped(Message.of("end.demo", "stopped by the end of the demo")),
+                            SHUTDOWN_TIMEOUT);
             others.stop();
             if (left > 0)
                 System.out.println(

@@ -29,6 +29,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 
 /// Simulates the agent of one node. The real `NodeState` and `KeyLock` make all decisions. Like the real agent, this
 /// class carries out those decisions, writes the journal, and adopts running sessions at startup.
@@ -155,7 +156,8 @@ final class SimulatedAgent {
                         session.key().equals(reserve.key()) && session.state().isLive())
                 .findFirst()
                 .<NodeAnswer>map(NodeAnswer.Existing::new)
-                .orElseGet(() -> new NodeAnswer.Impossible("the app " + app + " does not exist on this node"));
+                .orElseGet(() ->
+                        new NodeAnswer.Impossible(Message.plain("the app " + app + " does not exist on this node")));
     }
 
     private NodeAnswer on(NodeEvent event) {
@@ -233,7 +235,7 @@ final class SimulatedAgent {
             process.scheduleAfter(
                     spawn,
                     () -> on(new NodeEvent.LaunchFailed(
-                            session.id(), new End.Failed("simulated start failure", List.of()))));
+                            session.id(), new End.Failed(Message.plain("simulated start failure"), List.of()))));
             return;
         }
         process.scheduleAfter(spawn, () -> world.programs.start(host, session));
@@ -322,7 +324,7 @@ final class SimulatedAgent {
     }
 
     private static End lost() {
-        return new End.Lost("the process no longer exists");
+        return End.Lost.because(Message.plain("the process no longer exists"));
     }
 
     private static Workload workload(SessionId id) {

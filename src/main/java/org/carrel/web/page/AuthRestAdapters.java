@@ -19,6 +19,7 @@ import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.route.Addresses;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -48,7 +49,7 @@ public final class AuthRestAdapters {
     public static CsrfCheck csrf(Auth auth) {
         return new CsrfCheck() {
             @Override
-            public Optional<String> rejectionReason(Request request) {
+            public Optional<Message> rejectionReason(Request request) {
                 return auth.csrf().checkRequest(request);
             }
 

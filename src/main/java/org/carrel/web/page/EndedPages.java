@@ -38,7 +38,7 @@ record EndedPages(PageResponses responses, PortalLinks links, SessionLookup look
         EndedFacts facts = new EndedFacts(
                 responses.title(),
                 lookup.titleOf(session.app()),
-                end.sentence(),
+                end.message(),
                 session.state() instanceof SessionState.Ended ended ? ended.at() : null,
                 lookup.lastLines(request, session, end),
                 lookup.appOwners(session),

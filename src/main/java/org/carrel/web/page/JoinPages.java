@@ -17,6 +17,7 @@ import org.carrel.domain.sharing.JoinRequest;
 import org.carrel.domain.sharing.ShareLink;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.sharing.ShareCode;
@@ -25,10 +26,11 @@ import org.carrel.web.page.PageFacts.JoinFacts;
 /// Serves `/join`, where a user joins another user's session through a sharing link, or requests
 /// access. GET requests have no side effects, because email clients prefetch links.
 record JoinPages(PageResponses responses, PortalLinks links, SessionLookup lookup, SessionActions actions, Auth auth) {
-    private static final String NEEDS_OWN_ORIGIN_MESSAGE =
-            "At this address, the app's pages could act in the portal with your permissions. An"
-                    + " administrator can prevent this by giving each session its own host name"
-                    + " (sessions.domain).";
+    private static final Message NEEDS_OWN_ORIGIN_MESSAGE = Message.of(
+            "share.needs-origin",
+            "At this address, the app's pages could act in the portal with your"
+                    + " permissions. An administrator can prevent this by giving each session its"
+                    + " own host name (sessions.domain).");
 
     Answer show(Request request, Principal principal) {
         String code = request.parameters().getOrDefault("code", "");
@@ -48,7 +50,10 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
         if (theirs.isPresent()) return PageWriter.redirect(302, links.addressOf(theirs.get(), request.head()));
         if (link.isEmpty())
             return cannotJoin(
-                    request, "This share link is no longer valid. Ask the person who sent it for a new link.");
+                    request,
+                    Message.of(
+                            "share.invalid-link",
+                            "This share link is no longer valid. Ask the person who sent it for a new link."));
         if (!mayJoinByLink(principal.person(), session.get()))
             return cannotJoin(request, toSentence(SharingAnswer.NOT_IN_AUDIENCE));
         return page(request, principal, session.get(), code, Optional.of(link.get()));
@@ -62,7 +67,7 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
                     403,
                     "needs-link",
                     "You need a share link",
-                    "Ask the user to click Share in the session and to send you the link.");
+                    Message.plain("Ask the user to click Share in the session and to send you the link."));
 
         if (session.isEmpty()) return responses.notFound(request);
         if (lookup.findUsableSession(session.get().id(), principal).isPresent())
@@ -108,14 +113,14 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
     /// Handles the submitted join form.
     Answer join(Request request, Principal principal) throws IOException, InterruptedException {
         FormFields form = FormFields.read(request).orElse(new FormFields(Map.of()));
-        Optional<String> objection = auth.csrf().checkForm(request, form.field("csrf"));
+        Optional<Message> objection = auth.csrf().checkForm(request, form.field("csrf"));
         if (objection.isPresent())
             return responses.refusal(request, 403, "refused", "Could not join the session", objection.get());
         if (!(principal.user() instanceof UserId user)) return responses.notFound(request);
         Optional<ShareCode> code = ShareCode.parse(form.field("code"));
         Optional<Session> session =
                 code.isPresent() ? running(code.get().session()) : sessionFor(principal, form.field("session"));
-        if (session.isEmpty()) return cannotJoin(request, "The session has ended.");
+        if (session.isEmpty()) return cannotJoin(request, Message.of("share.ended", "The session has ended."));
         if (links.sharingRoles(session.get(), request.head()).isEmpty())
             return cannotJoin(request, NEEDS_OWN_ORIGIN_MESSAGE);
         if (code.isPresent() && !mayJoinByLink(user, session.get()))
@@ -138,11 +143,12 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
         return AccessPolicy.mayJoinByLink(user, lookup.rightsOf(session), lookup.users());
     }
 
-    private Answer cannotJoin(Request request, String reason) {
+    private Answer cannotJoin(Request request, Message reason) {
         return responses.refusal(request, 410, "not-shared", "You cannot join this session", reason);
     }
 
-    private static String toSentence(String reason) {
-        return Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + ".";
+    private static Message toSentence(Message reason) {
+        return reason.withText(
+                Character.toUpperCase(reason.text().charAt(0)) + reason.text().substring(1) + ".");
     }
 }

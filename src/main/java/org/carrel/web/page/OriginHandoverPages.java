@@ -25,6 +25,7 @@ import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Visitor;
 import org.carrel.session.access.Machines;
@@ -122,7 +123,9 @@ record OriginHandoverPages(
                             400,
                             "bad-request",
                             "Could not open the session",
-                            "Open the session again from its own URL or from your list of sessions."));
+                            Message.of(
+                                    "handover.invalid",
+                                    "Open the session again from its own URL or from your list of sessions.")));
         } catch (IOException failure) {
             return nodeUnreachable(request, target.get().codeHolder(), failure, "/web");
         }
@@ -300,19 +303,13 @@ record OriginHandoverPages(
                     302,
                     links.portalOrigin(request.head())
                             + PortalLinks.startPath(own.get().key()));
-        String message = "Your session is probably still running; try again in a moment.";
+        Message message = Message.of(
+                "session.probably-running", "Your session is probably still running; try again in a moment.");
         if (!Navigation.wantsPage(request.head()))
             return ProblemResponses.withCode(request.head(), 503, "unreachable", message);
         String portal = links.portalOrigin(request.head()) + "/";
         return responses.notice(
-                request,
-                503,
-                "unreachable",
-                "The session's server is not responding",
-                message,
-                portal,
-                "Back to your sessions",
-                web);
+                request, 503, "unreachable", "The session's server is not responding", message, portal, web);
     }
 
     private Answer invalidCodePage(Request request, String next, String web) {
@@ -321,10 +318,11 @@ record OriginHandoverPages(
                 400,
                 "cookies",
                 "This link can only be used once",
-                "This link has already been used or has expired, or your browser"
-                        + " blocks cookies for this site. Open the session again.",
+                Message.of(
+                        "handover.expired",
+                        "This link has already been used or has expired, or your browser blocks"
+                                + " cookies for this site. Open the session again."),
                 next,
-                "Open the session",
                 web);
     }
 }

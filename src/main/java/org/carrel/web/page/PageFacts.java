@@ -10,6 +10,7 @@ import org.carrel.api.OutOfMemoryInfo;
 import org.carrel.api.SharingInfo;
 import org.carrel.api.WaitInfo;
 import org.carrel.api.WorkspaceInfo;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// The data that is embedded in a page as JSON, in `<script type="application/json" id="facts">{{facts}}</script>`.
@@ -165,7 +166,7 @@ public interface PageFacts {
     record EndedFacts(
             String title,
             String appTitle,
-            String sentence,
+            Message sentence,
             @Nullable Instant endedAt,
             List<String> lastLines,
             @Nullable List<String> appOwners,
@@ -195,9 +196,9 @@ public interface PageFacts {
             int status,
             String kind,
             String heading,
-            String text,
+            Message text,
             String nextUrl,
-            String nextText,
+
             @Nullable Long retryAfterSeconds,
             @Nullable QueueStatus waits,
             List<StoppableSession> instead,
@@ -209,11 +210,10 @@ public interface PageFacts {
                 int status,
                 String kind,
                 String heading,
-                String text,
+                Message text,
                 String nextUrl,
-                String nextText,
                 @Nullable Long retryAfterSeconds) {
-            this(title, status, kind, heading, text, nextUrl, nextText, retryAfterSeconds, null, List.of(), null);
+            this(title, status, kind, heading, text, nextUrl, retryAfterSeconds, null, List.of(), null);
         }
 
         /// A session that the user can stop.
@@ -385,6 +385,7 @@ public interface PageFacts {
             boolean visitor,
             @Nullable String verdict,
             @Nullable String reason,
+            @Nullable Message reasonMessage,
             @Nullable Instant stopsAt,
             boolean stopsAnyway,
             @Nullable Instant silentSince,

@@ -11,6 +11,7 @@ import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.page.PageFacts.NoticeFacts;
@@ -62,7 +63,7 @@ public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
     /// Returns an error from the portal: a page with the user's menu for browsers, or problem+json for other
     /// clients.
     /// @param text a sentence with the cause and the next step
-    public Answer.Whole refusal(Request request, int status, String kind, String heading, String text) {
+    public Answer.Whole refusal(Request request, int status, String kind, String heading, Message text) {
         if (!Navigation.wantsPage(request.head()) && !request.head().method().equals("POST"))
             return ProblemResponses.withCode(request.head(), status, kind, text);
         Me me = request.principal()
@@ -70,38 +71,31 @@ public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
                         request.authMethod() == Request.AuthMethod.COOKIE && principal.user() instanceof UserId)
                 .map(principal -> me(request, principal))
                 .orElse(null);
-        NoticeFacts facts = new NoticeFacts(
-                title(), status, kind, heading, text, "/", "Back to your sessions", null, null, List.of(), me);
+        NoticeFacts facts = new NoticeFacts(title(), status, kind, heading, text, "/", null, null, List.of(), me);
         return writer.page(request, status, facts);
     }
 
     Answer.Whole notice(
-            Request request,
-            int status,
-            String kind,
-            String heading,
-            String text,
-            String nextUrl,
-            String nextText,
-            String web) {
-        NoticeFacts facts = new NoticeFacts(title(), status, kind, heading, text, nextUrl, nextText, null);
+            Request request, int status, String kind, String heading, Message text, String nextUrl, String web) {
+
+        NoticeFacts facts = new NoticeFacts(title(), status, kind, heading, text, nextUrl, null);
         return writer.page(request.head(), status, facts, web);
     }
 
     /// Returns a page that asks the user to try again later, with status 503. If `kind` is `full`, a browser
     /// navigation gets status 200 instead, because full servers are a normal state and not a failure.
-    public Answer.Whole tryLaterPage(Request request, String kind, String heading, String text, Duration retryAfter) {
+    public Answer.Whole tryLaterPage(Request request, String kind, String heading, Message text, Duration retryAfter) {
         long seconds = Math.max(1, retryAfter.plusMillis(999).toSeconds());
-        NoticeFacts facts = new NoticeFacts(title(), 503, kind, heading, text, "/", "Back to your sessions", seconds);
+        NoticeFacts facts = new NoticeFacts(title(), 503, kind, heading, text, "/", seconds);
         int status = kind.equals("full") ? ExpectedRefusals.navigationStatus(request.head(), 503) : 503;
         return writer.page(request, status, facts).with("Retry-After", Long.toString(seconds));
     }
 
     /// Returns the page that shows a user's position in a queue.
     public Answer.Whole queuePage(
-            Request request, String kind, String reason, long retrySeconds, NoticeFacts.QueueStatus queue) {
+            Request request, String kind, Message reason, long retrySeconds, NoticeFacts.QueueStatus queue) {
         NoticeFacts facts = new NoticeFacts(
-                title(), 503, kind, "You are waiting", reason, "", "", retrySeconds, queue, List.of(), null);
+                title(), 503, kind, "You are waiting", reason, "", retrySeconds, queue, List.of(), null);
         return writer.statusPage(request, 503, facts);
     }
 
@@ -111,10 +105,11 @@ public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
                 404,
                 "not-found",
                 "Page not found",
-                "This page or session does not exist, or it belongs to another user.");
+                Message.of("page.not-found", "This page or session does not exist, or it belongs to another user."));
     }
 
     Answer.Whole onlyForAdministrators(Request request) {
-        return refusal(request, 403, "admins-only", "Access denied", "Only administrators can open this page.");
+        return refusal(
+                request, 403, "admins-only", "Access denied", Message.plain("Only administrators can open this page."));
     }
 }

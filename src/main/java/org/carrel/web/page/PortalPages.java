@@ -17,6 +17,7 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Denial;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Scope;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Pages;
@@ -166,7 +167,12 @@ public final class PortalPages implements Pages {
 
     private Answer refuseForm(Request request) {
         int status = request.principal().isEmpty() ? 403 : 404;
-        return responses.refusal(request, status, "refused", "The request was refused", "Sign in and try again.");
+        return responses.refusal(
+                request,
+                status,
+                "refused",
+                "The request was refused",
+                Message.of("csrf.signed-out", "Sign in and try again."));
     }
 
     /// If a default URL is configured, redirects an unknown path there. The path may belong to the website that

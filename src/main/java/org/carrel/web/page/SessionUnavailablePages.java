@@ -13,6 +13,7 @@ import org.carrel.domain.route.Destination;
 import org.carrel.domain.route.Origin;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.web.page.PageFacts.EndedFacts;
@@ -79,8 +80,11 @@ record SessionUnavailablePages(
                         502,
                         "unsound",
                         "The app sent an invalid response",
-                        description + " Try again. If the problem continues, contact the"
-                                + " app's author. The app's log may show the cause.");
+                        Message.of(
+                                "proxy.retry-or-report",
+                                "{what} Try again. If the problem continues, contact the app's author. The"
+                                        + " app's log may show the cause.",
+                                description));
             case ProxyFailure.SigningOut() ->
                 PageWriter.redirect(303, portalOrigin(request, destination) + "/sign-out");
             case ProxyFailure.Refused(var status, var reason) ->
@@ -103,7 +107,7 @@ record SessionUnavailablePages(
     private Answer notSignedIn(Request request, Destination.InSession destination, Identity identity) {
         RequestHead head = request.head();
         if (identity instanceof Identity.Refused(var status, var reason) && status != 401)
-            return error(request, destination, status, "bad-request", "The request is invalid", reason);
+            return error(request, destination, status, "bad-request", "The request is invalid", Message.plain(reason));
         Optional<Session> visit =
                 visitorPages.findVisitorSession(destination.id()).filter(it -> Navigation.wantsVisitorPage(head));
         if (visit.isPresent() && !destination.ownOrigin()) return visitorPages.redirectToApp(visit.get(), "");
@@ -127,7 +131,7 @@ record SessionUnavailablePages(
     }
 
     private Answer booting(Request request, Destination.InSession destination) {
-        String reason = "your machine is starting, which takes a minute or two";
+        Message reason = Message.of("machine.booting", "your machine is starting, which takes a minute or two");
         if (!Navigation.wantsPage(request.head()))
             return ProblemResponses.retry(request.head(), 503, "booting", reason, BOOT_RETRY_INTERVAL);
         NoticeFacts facts = new NoticeFacts(
@@ -136,7 +140,6 @@ record SessionUnavailablePages(
                 "booting",
                 "Your machine is starting",
                 reason,
-                "",
                 "",
                 BOOT_RETRY_INTERVAL.toSeconds());
         return responses
@@ -156,7 +159,7 @@ record SessionUnavailablePages(
         EndedFacts facts = new EndedFacts(
                 responses.title(),
                 "The session",
-                end.sentence(),
+                end.message(),
                 null,
                 List.of(),
                 null,
@@ -178,7 +181,9 @@ record SessionUnavailablePages(
                     403,
                     "no-access",
                     "You no longer have access to this app",
-                    "Your files were not deleted. Ask an administrator or the app's owners for access.");
+                    Message.of(
+                            "session.access-lost",
+                            "Your files were not deleted. Ask an administrator or the app's owners for access."));
         Optional<Answer.Whole> past = endedPages.pastSessionPage(
                 request, destination.id(), portalOrigin(request, destination), staticBasePath(destination));
         return past.isPresent()
@@ -189,7 +194,7 @@ record SessionUnavailablePages(
                         404,
                         "not-found",
                         "Page not found",
-                        "This session does not exist, or it belongs to another user.");
+                        Message.of("session.not-yours", "This session does not exist, or it belongs to another user."));
     }
 
     private Answer notResponding(Request request, Destination.InSession destination, boolean busy, String detail) {
@@ -200,32 +205,39 @@ record SessionUnavailablePages(
                 busy,
                 request.head().id(),
                 detail);
-        if (!busy) return connectionFailed(request, destination, "The connection to the app failed.");
+        if (!busy)
+            return connectionFailed(
+                    request, destination, Message.of("proxy.connection-failed", "The connection to the app failed."));
         return error(
                         request,
                         destination,
                         504,
                         "busy",
                         "The session is busy",
-                        "The session is running but is too busy to respond. Your"
-                                + " work is not lost. Wait a moment and try again.")
+                        Message.of(
+                                "proxy.busy",
+                                "The session is running but is too busy to respond. Your work is not lost."
+                                        + " Wait a moment and try again."))
                 .with("Retry-After", "5");
     }
 
     /// @param description a sentence that describes the failure
-    private Answer connectionFailed(Request request, Destination.InSession destination, String description) {
+    private Answer connectionFailed(Request request, Destination.InSession destination, Message description) {
         return error(
                         request,
                         destination,
                         502,
                         "dead",
                         "The session is not responding",
-                        description + " Try again. If the problem continues, stop the session and start it again.")
+                        Message.of(
+                                "proxy.retry-or-restart",
+                                "{what} Try again. If the problem continues, stop the session and start it again.",
+                                description))
                 .with("Retry-After", "2");
     }
 
     private Answer.Whole error(
-            Request request, Destination.InSession destination, int status, String kind, String heading, String text) {
+            Request request, Destination.InSession destination, int status, String kind, String heading, Message text) {
         if (!Navigation.wantsPage(request.head())) return ProblemResponses.withCode(request.head(), status, kind, text);
         boolean retryable = Set.of("busy", "dead", "unsound").contains(kind);
         return responses.notice(
@@ -235,7 +247,6 @@ record SessionUnavailablePages(
                 heading,
                 text,
                 retryable ? "" : portalOrigin(request, destination) + "/",
-                retryable ? "Try again" : "Back to your sessions",
                 staticBasePath(destination));
     }
 

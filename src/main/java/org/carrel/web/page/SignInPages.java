@@ -25,6 +25,7 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.http.RequestHead;
 import org.carrel.base.json.Json;
 import org.carrel.domain.route.SafePath;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.page.PageFacts.SignInFacts;
@@ -75,13 +76,13 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
                 500,
                 "proxy",
                 "The reverse proxy for this portal is misconfigured",
-                "The proxy identifies you on requests to /sign-in, but not on requests to " + next.split("\\?", 2)[0]
+                Message.plain("The proxy identifies you on requests to /sign-in, but not on requests to "
+                        + next.split("\\?", 2)[0]
                         + ". Contact an administrator. The proxy must authenticate users on"
                         + " every path of this host. It must also send the header " + header
                         + " with each request. In nginx, put the `auth_…` and `proxy_set_header " + header
-                        + "` lines in the `location /` block.",
+                        + "` lines in the `location /` block."),
                 next,
-                "Try again",
                 "/web");
     }
 
@@ -97,10 +98,14 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     }
 
     Answer signIn(Request request) throws IOException, InterruptedException {
-        Optional<String> foreign = Csrf.checkOrigin(request.head());
+        Optional<Message> foreign = Csrf.checkOrigin(request.head());
         if (foreign.isPresent())
             return responses.refusal(
-                    request, 403, "refused", "Sign-in failed", "Use this portal's own sign-in page: " + foreign.get());
+                    request,
+                    403,
+                    "refused",
+                    "Sign-in failed",
+                    Message.of("csrf.sign-in", "Use this portal's own sign-in page: {why}", foreign.get()));
         Optional<FormFields> form = FormFields.read(request);
         if (form.isEmpty())
             return form(request, 400, "/", "", "form", "The sign-in form was incomplete or invalid; try again");
@@ -165,7 +170,7 @@ public record SignInPages(PageResponses responses, SessionActions actions, Auth 
     Answer signOut(Request request) throws IOException, InterruptedException {
         boolean script = request.head().header(ApiProtocol.CSRF_HEADER).isPresent();
         if (request.authMethod() == AuthMethod.COOKIE) {
-            Optional<String> objection = script
+            Optional<Message> objection = script
                     ? auth.csrf().checkRequest(request)
                     : auth.csrf().checkForm(request, FormFields.readField(request, "csrf"));
             if (objection.isPresent())

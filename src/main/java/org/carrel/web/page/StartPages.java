@@ -27,6 +27,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
@@ -97,7 +98,7 @@ record StartPages(
 
     /// Handles the submitted consent form.
     Answer submitConsent(Request request, Principal principal) throws IOException, InterruptedException {
-        Optional<String> objection = auth.csrf().checkForm(request, FormFields.readField(request, "csrf"));
+        Optional<Message> objection = auth.csrf().checkForm(request, FormFields.readField(request, "csrf"));
         if (objection.isPresent())
             return responses.refusal(request, 403, "refused", "The session was not started", objection.get());
         Optional<StartTarget> target = resolveTarget(request, principal);
@@ -200,14 +201,18 @@ record StartPages(
                     400,
                     "no-such-choice",
                     "The app cannot be started with these options",
-                    "The link requests an option that is not available to you: " + unknown.getMessage() + ".");
+                    Message.of(
+                            "choice.unavailable",
+                            "The link requests an option that is not available to you: {detail}.",
+                            Message.from(unknown)));
         }
         return start(request, entry, key, selection);
     }
 
     private Answer start(Request request, Entry entry, SessionKey key, Selection selection)
             throws InterruptedException {
-        Optional<String> problem = entry.problem().filter(_ -> !actions.starts().canStartElsewhere(entry.app()));
+        Optional<Message> problem =
+                entry.problem().filter(_ -> !actions.starts().canStartElsewhere(entry.app()));
         if (problem.isPresent())
             return responses.tryLaterPage(
                     request, "impossible", "This app cannot be started", problem.get(), Duration.ofMinutes(1));
@@ -246,7 +251,10 @@ record StartPages(
                         request,
                         "draining",
                         "New sessions cannot be started right now",
-                        "This server is not accepting new sessions; try again later, or contact an administrator.",
+                        Message.of(
+                                "start.draining",
+                                "This server is not accepting new sessions; try again later,"
+                                        + " or contact an administrator."),
                         Duration.ofMinutes(1));
             case StartResult.Impossible(var reason) ->
                 responses.tryLaterPage(
@@ -339,7 +347,7 @@ record StartPages(
                 key.owner().value());
         long retrySeconds = Math.max(1, waiting.retryAfter().toSeconds());
         return responses
-                .queuePage(request, reason.word(), reason.sentence(), retrySeconds, waits)
+                .queuePage(request, reason.word(), reason.message(), retrySeconds, waits)
                 .with("Retry-After", "2");
     }
 
@@ -367,9 +375,8 @@ record StartPages(
                 409,
                 "limited",
                 "You have reached your limit",
-                quotaExceeded.sentence(),
+                quotaExceeded.message(),
                 "/",
-                "Back to your sessions",
                 null,
                 null,
                 own,

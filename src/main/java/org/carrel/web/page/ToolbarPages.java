@@ -25,6 +25,7 @@ import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
@@ -155,12 +156,15 @@ record ToolbarPages(
             throws IOException, InterruptedException {
         Principal principal = request.principal().orElseThrow();
         if (request.authMethod() == AuthMethod.COOKIE) {
-            Optional<String> foreign = Csrf.checkOrigin(request.head());
+            Optional<Message> foreign = Csrf.checkOrigin(request.head());
             boolean hasCsrfHeader =
                     request.head().header(ApiProtocol.CSRF_HEADER).isPresent();
             if (foreign.isPresent() || !hasCsrfHeader)
                 return ProblemResponses.withCode(
-                        request.head(), 403, "not-meant", foreign.orElse(ApiProtocol.CSRF_HEADER + " is missing"));
+                        request.head(),
+                        403,
+                        "not-meant",
+                        foreign.orElse(Message.plain(ApiProtocol.CSRF_HEADER + " is missing")));
         }
         if (destination.path().equals("/input")) return recordInput(request, destination, principal);
         Optional<Session> own = lookup.findOwnSession(destination.id(), principal);

@@ -56,6 +56,7 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                 session.owner() instanceof Visitor,
                 verdict.map(SessionMapper::verdictName).orElse(null),
                 SessionMapper.reason(session, verdict).orElse(null),
+                SessionMapper.reasonMessage(session),
                 verdict.flatMap(SessionMapper::stopsAt).orElse(null),
                 verdict.filter(IdleVerdict::stopsAnyway).isPresent(),
                 session.state().isLive() ? view.unreachableSince(session).orElse(null) : null,

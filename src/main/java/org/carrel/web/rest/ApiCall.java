@@ -19,6 +19,7 @@ import org.carrel.base.json.Items;
 import org.carrel.base.json.Json;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.jspecify.annotations.Nullable;
@@ -161,6 +162,14 @@ public record ApiCall(
 
     /// @param code identifies the type of problem for clients
     public ApiRefusal refuse(int status, String code, String detail) {
+        return new ApiRefusal(ProblemResponses.withCode(head(), status, code, detail));
+    }
+
+    public ApiRefusal refuse(int status, Message detail) {
+        return new ApiRefusal(ProblemResponses.of(head(), status, detail));
+    }
+
+    public ApiRefusal refuse(int status, String code, Message detail) {
         return new ApiRefusal(ProblemResponses.withCode(head(), status, code, detail));
     }
 

@@ -22,6 +22,7 @@ import org.carrel.domain.app.Choices;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.session.Sessions;
 import org.carrel.session.Starts;
@@ -135,7 +136,7 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
 
     private AppInfo info(Entry entry, Principal caller) {
         App app = entry.app();
-        Optional<String> problem = entry.problem()
+        Optional<Message> problem = entry.problem()
                 .filter(_ -> !starts.canStartElsewhere(app))
                 .or(() -> starts.missingEngine(app))
                 .or(() -> capacityProblem(app));
@@ -149,7 +150,7 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
                 app.description(),
                 "/app/" + app.id(),
                 problem.isEmpty(),
-                problem.orElse(null),
+                problem.map(Message::text).orElse(null),
                 logoUrl(app.id()),
                 typicalStartTime.map(Duration::toMillis).orElse(null),
                 app.category().orElse(null),
@@ -157,14 +158,16 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
                         ? null
                         : choices.toInfo(app, available, available.options().defaults(), _ -> Optional.empty()),
                 app.audience().isManagedBy(caller) ? true : null,
-                app.audience().sharing().administrators() ? true : null);
+                app.audience().sharing().administrators() ? true : null,
+                problem.map(Message::toField).orElse(null));
     }
 
     /// Returns an error message if no node is large enough for the app. If the app offers choices, such as the
     /// memory size, the result is always empty, because each option reports its own problem.
-    private Optional<String> capacityProblem(App app) {
+    private Optional<Message> capacityProblem(App app) {
         return app.choices().offered().isEmpty() && starts.isTooLarge(app)
-                ? Optional.of("this app needs more resources than any server has; ask an administrator")
+                ? Optional.of(Message.of(
+                        "start.too-large", "this app needs more resources than any server has; ask an administrator"))
                 : Optional.empty();
     }
 
@@ -180,6 +183,7 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
                 logoUrl(app.id()),
                 null,
                 app.category().orElse(null),
+                null,
                 null,
                 null,
                 null);

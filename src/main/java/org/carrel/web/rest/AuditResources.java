@@ -90,6 +90,7 @@ public record AuditResources(AuditTrail trail, ZoneId zone) {
                 line.what(),
                 line.who().isEmpty() ? null : line.who(),
                 line.outcome(),
-                line.more());
+                line.more(),
+                line.reasonMessage());
     }
 }

@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 
 /// Builds the errors for requests that refer to an unknown node or user.
@@ -27,7 +28,11 @@ public final class NotFoundErrors {
     }
 
     public static ApiRefusal userNotFound(ApiCall apiCall, Owner user) {
-        return apiCall.refuse(404, "user not found: " + user);
+        return apiCall.refuse(404, unknownUsers(user));
+    }
+
+    public static Message unknownUsers(Object names) {
+        return Message.of("user.not-found", "user not found: {names}", names);
     }
 
     private static Stream<NodeName> nodes(View view) {

@@ -120,7 +120,9 @@ final class OpenApi {
     }
 
     private Map<String, Object> reference(Class<?> type, boolean closed) {
-        if (!schemas.containsKey(type.getSimpleName())) schemas.put(type.getSimpleName(), describe(type, closed));
+        // The empty entry ends the recursion in a record that contains its own type.
+        if (schemas.putIfAbsent(type.getSimpleName(), Map.of()) == null)
+            schemas.put(type.getSimpleName(), describe(type, closed));
         return Map.of("$ref", "#/components/schemas/" + type.getSimpleName());
     }
 

@@ -17,6 +17,7 @@ import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 
@@ -79,10 +80,11 @@ public record OwnAccountResources(
             authenticated = reauthenticator.checkPassword(apiCall, typed, password);
         } catch (ApiRefusal refusal) {
             throw refusal.answer().status() == 401
-                    ? apiCall.refuse(403, "wrong", "incorrect user name or password")
+                    ? apiCall.refuse(403, "wrong", Message.of("user.wrong-password", "incorrect user name or password"))
                     : refusal;
         }
-        if (!authenticated.user().equals(caller)) throw apiCall.refuse(403, "wrong", "you are signed in as " + caller);
+        if (!authenticated.user().equals(caller))
+            throw apiCall.refuse(403, "wrong", Message.of("user.signed-in-as", "you are signed in as {user}", caller));
         return ApiCall.json(
                 200,
                 confirmations
@@ -133,6 +135,9 @@ public record OwnAccountResources(
 
     private static ApiRefusal definedInFileError(ApiCall apiCall) {
         return apiCall.refuse(
-                409, "your password is set in the users file; ask an administrator to change it in that file");
+                409,
+                Message.of(
+                        "password.in-file",
+                        "your password is set in the users file; ask an administrator to change it in that file"));
     }
 }

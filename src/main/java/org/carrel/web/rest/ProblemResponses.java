@@ -13,6 +13,7 @@ import org.carrel.domain.placement.ExpectedWait;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.session.StartResult;
 
 /// Builds error responses in the problem details format (RFC 9457). Each response contains the request ID, which also
@@ -25,23 +26,35 @@ public final class ProblemResponses {
 
     /// @param detail a message that tells the user what to do
     public static Answer.Whole of(RequestHead head, int status, String detail) {
+        return of(head, status, Message.plain(detail));
+    }
+
+    public static Answer.Whole of(RequestHead head, int status, Message detail) {
         return answer(head, DEFAULT_TYPE, status, detail);
     }
 
     /// @param code a stable error code that clients may rely on, for example `full`
     public static Answer.Whole withCode(RequestHead head, int status, String code, String detail) {
+        return withCode(head, status, code, Message.plain(detail));
+    }
+
+    public static Answer.Whole withCode(RequestHead head, int status, String code, Message detail) {
         return answer(head, TYPE_PREFIX + code, status, detail);
     }
 
     /// @param wait the `Retry-After` delay, which is rounded up to whole seconds and is at least one second
     public static Answer.Whole retry(RequestHead head, int status, String code, String detail, Duration wait) {
+        return retry(head, status, code, Message.plain(detail), wait);
+    }
+
+    public static Answer.Whole retry(RequestHead head, int status, String code, Message detail, Duration wait) {
         long seconds = Math.max(1, wait.plusMillis(999).toSeconds());
         return withCode(head, status, code, detail).with("Retry-After", Long.toString(seconds));
     }
 
     static Answer.Whole waiting(RequestHead head, StartResult.Waiting waiting, String ticket) {
         PlacementStage stage = waiting.reason();
-        Problem problem = problem(head, TYPE_PREFIX + stage.word(), 503, stage.sentence())
+        Problem problem = problem(head, TYPE_PREFIX + stage.word(), 503, stage.message())
                 .waiting(
                         ticket,
                         stage.queuePosition().orElse(null),
@@ -59,15 +72,15 @@ public final class ProblemResponses {
 
     static Answer.Whole limited(RequestHead head, QuotaExceeded quotaExceeded, SessionKey wanted, View view) {
         Instant resetsAt = quotaExceeded instanceof QuotaExceeded.Time time ? time.resetsAt() : null;
-        return answer(problem(head, TYPE_PREFIX + "limited", 409, quotaExceeded.sentence())
+        return answer(problem(head, TYPE_PREFIX + "limited", 409, quotaExceeded.message())
                 .limited(ReplaceableSessions.of(quotaExceeded, wanted, view), resetsAt));
     }
 
-    private static Answer.Whole answer(RequestHead head, String type, int status, String detail) {
+    private static Answer.Whole answer(RequestHead head, String type, int status, Message detail) {
         return answer(problem(head, type, status, detail));
     }
 
-    private static Problem problem(RequestHead head, String type, int status, String detail) {
+    private static Problem problem(RequestHead head, String type, int status, Message detail) {
         return new Problem(type, title(status), status, detail, head.id().value());
     }
 

@@ -81,7 +81,7 @@ public final class QueueFeed implements Feed<Event> {
     private static LineInfo toInfo(StartResult.Waiting waiting) {
         return new LineInfo(
                 waiting.reason().word(),
-                waiting.reason().sentence(),
+                waiting.reason().message(),
                 waiting.reason().queuePosition().orElse(null),
                 waiting.expected().map(ProblemResponses::toInfo).orElse(null));
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.web.rest.PasswordChecker.Checked;
 
@@ -36,7 +37,7 @@ public final class Reauthenticator {
             throw passwordRequired(
                     apiCall,
                     "this request requires your user name and password; send them with HTTP Basic authentication");
-        Optional<String> csrfError = csrf.rejectionReason(apiCall.request());
+        Optional<Message> csrfError = csrf.rejectionReason(apiCall.request());
         if (csrfError.isPresent()) throw apiCall.refuse(403, "not-meant", csrfError.get());
         if (!confirmations.isValid(apiCall.request(), confirmed.get()))
             throw apiCall.refuse(

@@ -21,6 +21,7 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Credential;
 import org.carrel.domain.access.Denial;
 import org.carrel.domain.access.Requester;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.web.rest.Router.Found;
 import org.slf4j.Logger;
@@ -91,7 +92,7 @@ public final class RestApi implements Handler {
         boolean needsPassword = denial.orElse(null) instanceof Denial.PasswordRequired;
         if (denial.isPresent() && !needsPassword) throw refusal(request, denial.get());
         if (!SAFE_METHODS.contains(request.head().method()) && !needsPassword) {
-            Optional<String> csrfError =
+            Optional<Message> csrfError =
                     request.authMethod() == AuthMethod.COOKIE ? csrf.rejectionReason(request) : Optional.empty();
             if (csrfError.isPresent())
                 throw new ApiRefusal(ProblemResponses.withCode(request.head(), 403, "not-meant", csrfError.get()));

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Selection;
+import org.carrel.domain.text.Message;
 import org.carrel.session.UserChoices;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ record SelectionParser(UserChoices userChoices) {
         try {
             return userChoices.select(apiCall.caller(), app, parser.get());
         } catch (IllegalArgumentException wrong) {
-            throw apiCall.refuse(400, fieldName + ": " + wrong.getMessage());
+            throw apiCall.refuse(400, Message.from(wrong).withText(fieldName + ": " + wrong.getMessage()));
         }
     }
 }

@@ -32,6 +32,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.session.PageErrors;
 import org.carrel.session.Progress;
@@ -112,7 +113,12 @@ public record SessionMapper(
                 orNull(workspace(session, view)),
                 orNull(sleep.map(Sleep::since)),
                 orNull(sleep.map(Sleep::swapBytes)),
-                orNull(sample.filter(Sample::isOutdated).map(_ -> true)));
+                orNull(sample.filter(Sample::isOutdated).map(_ -> true)),
+                reasonMessage(session));
+    }
+
+    public static @Nullable Message reasonMessage(Session session) {
+        return orNull(endOf(session).map(End::message).map(Message::toField));
     }
 
     /// Returns whether the session or one of its pages ended with an error.
@@ -129,14 +135,16 @@ public record SessionMapper(
                 progress.stage() == Progress.Stage.FETCHING ? (Integer) progress.percent() : null,
                 orNull(end.map(End::sentence)),
                 orNull(end.flatMap(it -> lastLines(it, session, viewer))),
-                orNull(progress.queue().map(SessionMapper::toInfo)));
+                orNull(progress.queue().map(SessionMapper::toInfo)),
+                orNull(end.map(End::message).map(Message::toField)));
     }
 
     private static QueueInfo toInfo(QueueStatus queue) {
         return new QueueInfo(
-                queue.reason(),
+                queue.reason().text(),
                 queue.ahead().isPresent() ? (Integer) queue.ahead().getAsInt() : null,
-                orNull(queue.expectedStart()));
+                orNull(queue.expectedStart()),
+                queue.reason().toField());
     }
 
     /// Returns the ID of the session that replaced `session`, if any. A session is replaced when its node becomes

@@ -14,12 +14,15 @@ public final class SessionRequestAudit {
         return switch (result) {
             case StartResult.Granted(var session) -> sessionEntry(session, "granted");
             case StartResult.Existing(var session) -> sessionEntry(session, "existing");
-            case StartResult.Full(var shortage, var retryAfter) -> refusalEntry(key, "full: " + shortage);
+            case StartResult.Full(var shortage, var retryAfter) ->
+                refusalEntry(key, "full: " + shortage).explainedBy(shortage);
             case StartResult.Waiting(var reason, var again, var expected) ->
                 refusalEntry(key, "waits: " + reason.word());
-            case StartResult.Limited(var excess) -> refusalEntry(key, "limited: " + excess.sentence());
+            case StartResult.Limited(var excess) ->
+                refusalEntry(key, "limited: " + excess.sentence()).explainedBy(excess.message());
             case StartResult.Draining() -> refusalEntry(key, "draining");
-            case StartResult.Impossible(var reason) -> refusalEntry(key, "impossible: " + reason);
+            case StartResult.Impossible(var reason) ->
+                refusalEntry(key, "impossible: " + reason).explainedBy(reason);
         };
     }
 

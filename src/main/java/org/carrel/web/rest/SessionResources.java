@@ -31,6 +31,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.Sessions;
 import org.carrel.session.StartResult;
@@ -169,7 +170,10 @@ public record SessionResources(
     }
 
     private static ApiRefusal notFound(ApiCall apiCall) {
-        return apiCall.refuse(404, "session not found; see " + ApiProtocol.SESSIONS + " for your sessions");
+        return apiCall.refuse(
+                404,
+                Message.of(
+                        "session.not-found", "session not found; see {path} for your sessions", ApiProtocol.SESSIONS));
     }
 
     private Answer list(ApiCall apiCall) {
@@ -315,7 +319,8 @@ public record SessionResources(
         Session session = session(apiCall);
         String by = apiCall.caller().user().value();
         End end = reason(apiCall).map(it -> End.Stopped.withReason(by, it)).orElseGet(() -> new End.Stopped(by));
-        Session updated = sessions.stop(session.id(), end).orElseThrow(() -> unavailable(session, "stopped", apiCall));
+        Session updated = sessions.stop(session.id(), end)
+                .orElseThrow(() -> unavailable(session, UnreachableSessionErrors.Change.STOP, apiCall));
         LOG.info(
                 "session stop requested session={} by={} request={}",
                 session.id(),
@@ -343,7 +348,7 @@ public record SessionResources(
     private Answer extend(ApiCall apiCall) throws InterruptedException {
         Session session = session(apiCall);
         Session updated = sessions.extend(session.id(), apiCall.caller().user())
-                .orElseThrow(() -> unavailable(session, "extended", apiCall));
+                .orElseThrow(() -> unavailable(session, UnreachableSessionErrors.Change.EXTEND, apiCall));
         return ApiCall.json(200, info(updated, apiCall));
     }
 
@@ -376,8 +381,16 @@ public record SessionResources(
         List<String> owners = readers.get().names();
         throw apiCall.refuse(
                 403,
-                "only the owners of a published app can read its log; to report a problem, contact "
-                        + (owners.isEmpty() ? "an administrator" : String.join(", ", owners)));
+                Message.of("log.owners-only", "only the owners of a published app can read its log")
+                        .then(
+                                owners.isEmpty()
+                                        ? Message.of(
+                                                "log.contact-administrator",
+                                                "to report a problem, contact an administrator")
+                                        : Message.of(
+                                                "log.contact-owners",
+                                                "to report a problem, contact {owners}",
+                                                String.join(", ", owners))));
     }
 
     private Session session(ApiCall apiCall) {
@@ -397,10 +410,15 @@ public record SessionResources(
     }
 
     /// Returns the error for a session whose node did not respond or no longer knows the session.
-    private ApiRefusal unavailable(Session session, String action, ApiCall apiCall) {
+    private ApiRefusal unavailable(Session session, UnreachableSessionErrors.Change action, ApiCall apiCall) {
         View view = views.current();
         if (view.session(session.id()).filter(it -> it.state().isLive()).isPresent())
             return new ApiRefusal(UnreachableSessionErrors.cannotChange(apiCall.head(), session, view, action));
-        return apiCall.refuse(404, "the session no longer exists; see " + ApiProtocol.SESSIONS + " for your sessions");
+        return apiCall.refuse(
+                404,
+                Message.of(
+                        "session.gone",
+                        "the session no longer exists; see {path} for your sessions",
+                        ApiProtocol.SESSIONS));
     }
 }

@@ -17,6 +17,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.rest.SharingService.OfferResult;
 
@@ -142,7 +143,7 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
         };
     }
 
-    private static ApiRefusal refused(ApiCall apiCall, String reason) {
+    private static ApiRefusal refused(ApiCall apiCall, Message reason) {
         return apiCall.refuse(409, "not-shared", reason);
     }
 

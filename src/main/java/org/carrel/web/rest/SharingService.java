@@ -17,6 +17,7 @@ import org.carrel.domain.sharing.ShareLink;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.sharing.Sharing;
 import org.carrel.domain.sharing.SharingChange;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.Sessions;
 import org.carrel.session.sharing.ShareCode;
@@ -29,7 +30,7 @@ public record SharingService(Sessions sessions, Audit audit) {
         record Link(ShareLinkInfo info) implements OfferResult {}
 
         /// @param reason a message that tells the user what to do
-        record Refused(String reason) implements OfferResult {}
+        record Refused(Message reason) implements OfferResult {}
     }
 
     /// Creates a share link.
@@ -46,8 +47,9 @@ public record SharingService(Sessions sessions, Audit audit) {
                         .findFirst()
                         .<OfferResult>map(link -> new OfferResult.Link(
                                 ShareLinkInfo.of(link).withUrl(portal + "/join?code=" + code.text())))
-                        .orElseGet(() -> new OfferResult.Refused(
-                                "the share link was revoked immediately after it was created; create a new link"));
+                        .orElseGet(() -> new OfferResult.Refused(Message.of(
+                                "share.revoked",
+                                "the share link was revoked immediately after it was created; create a new link")));
         };
     }
 
@@ -72,7 +74,7 @@ public record SharingService(Sessions sessions, Audit audit) {
     public SharingAnswer change(Session session, UserId by, SharingChange change, RequestHead head)
             throws InterruptedException {
         SharingAnswer answer = sessions.share(session.id(), by, change);
-        String outcome = answer instanceof SharingAnswer.Refused(var reason) ? reason : Entry.OK;
+        Message outcome = answer instanceof SharingAnswer.Refused(var reason) ? reason : Message.plain(Entry.OK);
         Entry entry = Entry.of(auditEventType(change), by, outcome)
                 .with("session", session.id())
                 .with("app", session.app())

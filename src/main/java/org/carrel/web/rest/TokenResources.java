@@ -20,6 +20,7 @@ import org.carrel.base.audit.Audit.Entry;
 import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
@@ -117,9 +118,8 @@ public record TokenResources(TokenService tokens, Publishers publishers, CsrfChe
         } catch (IllegalArgumentException invalid) {
             throw apiCall.refuse(400, "publicKey: must be an RSA key of 2048 to 4096 bits, encoded in base64url");
         }
-        TokenAnswer created = tokens.registerSigned(apiCall.caller().person(), digest, key)
-                .orElseThrow(() ->
-                        apiCall.refuse(409, "this token already exists; run the command again to request a new token"));
+        TokenAnswer created =
+                tokens.registerSigned(apiCall.caller().person(), digest, key).orElseThrow(() -> alreadyExists(apiCall));
         return auditAndRespond(created, apiCall);
     }
 
@@ -136,8 +136,13 @@ public record TokenResources(TokenService tokens, Publishers publishers, CsrfChe
     /// Registers a token that a command-line client generated. The user has approved the token in a browser.
     private TokenAnswer register(UserId user, Set<Scope> scopes, Duration lifetime, String digest, ApiCall apiCall) {
         return tokens.register(user, scopes, lifetime, requireValidDigest(digest, apiCall))
-                .orElseThrow(() ->
-                        apiCall.refuse(409, "this token already exists; run the command again to request a new token"));
+                .orElseThrow(() -> alreadyExists(apiCall));
+    }
+
+    private static ApiRefusal alreadyExists(ApiCall apiCall) {
+        return apiCall.refuse(
+                409,
+                Message.of("token.exists", "this token already exists; run the command again to request a new token"));
     }
 
     private static String requireValidDigest(String digest, ApiCall apiCall) {
@@ -148,7 +153,7 @@ public record TokenResources(TokenService tokens, Publishers publishers, CsrfChe
 
     private Answer revoke(ApiCall apiCall) {
         if (!tokens.revoke(apiCall.caller().person(), apiCall.pathParameter("id")))
-            throw apiCall.refuse(404, "token not found among your tokens");
+            throw apiCall.refuse(404, Message.of("token.not-found", "token not found among your tokens"));
         LOG.info("token revoked user={}", apiCall.caller().user());
         audit.note(apiCall.auditEntry(EventType.TOKEN_REVOKED)
                 .with("token", apiCall.pathParameter("id"))

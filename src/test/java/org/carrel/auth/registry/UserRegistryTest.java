@@ -120,7 +120,7 @@ class UserRegistryTest {
         assertThat(userService().add(new UserId("ben"), Optional.empty(), Set.of()))
                 .isInstanceOfSatisfying(
                         Outcome.Refused.class,
-                        refused -> assertThat(refused.reason()).contains("users file on n2"));
+                        refused -> assertThat(refused.reason().text()).contains("users file on n2"));
         elsewhere = new Availability.Unknown(new NodeName("n3"));
         assertThat(enrol(claims("2", "ben"))).isInstanceOf(Enrolled.Refused.class);
         assertThat(enrol(claims("1", "ada"))).as("who is here already").isInstanceOf(Enrolled.Accepted.class);

@@ -21,6 +21,7 @@ import org.carrel.base.audit.Audit.EventType;
 import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.base.json.Json;
 import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.Await;
@@ -75,6 +76,18 @@ class AuditLogTest {
             assertThat(line.get("token").asText()).isEqualTo("t1");
             assertThat(line.get("from").asText()).isEqualTo(request.remote().getHostAddress());
             assertThat(line.get("request").asText()).isEqualTo(request.id().value());
+        }
+    }
+
+    @Test
+    void an_outcome_keeps_its_key_and_its_values_are_truncated() throws Exception {
+        try (AuditLog audit = AuditLog.open(directory(), clock)) {
+            audit.note(Entry.of(EventType.SESSION_ENDED, "ada", Message.of("a.b", "{quote}", "x".repeat(5000))));
+            Await.until("it is written", () -> audit.written() == 1);
+            AuditLine line = audit.find(before(END, 1)).getFirst();
+            assertThat(line.more()).isEmpty();
+            assertThat(line.reasonMessage().key()).isEqualTo("a.b");
+            assertThat(line.reasonMessage().values().get("quote")).hasSize(AuditLog.MAX_VALUE_LENGTH + 1);
         }
     }
 

@@ -11,6 +11,7 @@ import org.carrel.domain.app.Choice.Option;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -89,11 +90,15 @@ class ChoicesTest {
         Selection large = Selection.parse("size=large");
         assertThat(CHOICES.availableTo(memberOf("analysts")).validationError(large))
                 .isEmpty();
-        assertThat(CHOICES.availableTo(memberOf("students")).validationError(large))
+        assertThat(CHOICES.availableTo(memberOf("students"))
+                        .validationError(large)
+                        .map(Message::text))
                 .contains("size cannot be large; valid options: small");
-        assertThat(CHOICES.availableTo(memberOf("students")).validationError(Selection.parse("size=huge")))
+        assertThat(CHOICES.availableTo(memberOf("students"))
+                        .validationError(Selection.parse("size=huge"))
+                        .map(Message::text))
                 .contains("size cannot be huge; valid options: small");
-        assertThat(CHOICES.validationError(Selection.parse("colour=red")))
+        assertThat(CHOICES.validationError(Selection.parse("colour=red")).map(Message::text))
                 .contains("this app has no choice named colour; available choices: size, data-set");
         assertThatThrownBy(() -> APP.withSelection(Selection.parse("size=huge")))
                 .hasMessage("size cannot be huge; valid options: small, large");

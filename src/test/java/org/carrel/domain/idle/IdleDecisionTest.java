@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.carrel.domain.idle.IdleVerdict.Keep;
 import org.carrel.domain.idle.IdleVerdict.Stop;
 import org.carrel.domain.idle.IdleVerdict.Warn;
+import org.carrel.domain.text.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +23,7 @@ class IdleDecisionTest {
         assertThat(IdleDecision.decideForVisitor(true, Optional.of(Duration.ofSeconds(59)), TWO_HOURS, computing))
                 .isEmpty();
         assertThat(IdleDecision.decideForVisitor(true, Optional.of(Duration.ofMinutes(1)), TWO_HOURS, computing))
-                .contains(new Stop("the visitor left"));
+                .contains(new Stop(Message.plain("the visitor left")));
         ActivitySignals open = new ActivitySignals(Duration.ofHours(1), Duration.ofMinutes(50), 1, false, 0);
         assertThat(IdleDecision.decideForVisitor(true, Optional.of(Duration.ZERO), TWO_HOURS, open))
                 .as("somebody reads")
@@ -34,7 +35,7 @@ class IdleDecisionTest {
         Duration age = Duration.ofMinutes(1);
         assertThat(IdleDecision.decideForVisitor(
                         false, Optional.empty(), TWO_HOURS, new ActivitySignals(age, age, 0, false, 0)))
-                .contains(new Stop("the visitor never opened the session"));
+                .contains(new Stop(Message.plain("the visitor never opened the session")));
         ActivitySignals reads = new ActivitySignals(Duration.ofMinutes(9), Duration.ofMinutes(9), 0, false, 0);
         assertThat(IdleDecision.decideForVisitor(true, Optional.empty(), TWO_HOURS, reads))
                 .isEmpty();
@@ -88,7 +89,7 @@ class IdleDecisionTest {
         IdleVerdict expected = switch (verdict) {
             case "keep" -> new Keep(reason, stopsAt, anyway);
             case "warn" -> new Warn(reason, stopsAt, anyway);
-            default -> new Stop(reason);
+            default -> new Stop(Message.plain(reason));
         };
         ActivitySignals useSignals = new ActivitySignals(age, sinceInput, pages, working, cpu, sinceBusy);
         assertThat(IdleDecision.decide(rule(after, warning, maxLife), useSignals, NOW))

@@ -18,6 +18,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,7 +63,7 @@ class GpusTest {
                         NodeAnswer.Full.class,
                         full -> assertThat(full.shortage()).contains("the session needs 1 GPU (available: 0 of 2)"));
         SessionId ada = sessionOf("ada").id();
-        node.on(new NodeEvent.LaunchFailed(ada, new End.Failed("broken", List.of())));
+        node.on(new NodeEvent.LaunchFailed(ada, new End.Failed(Message.plain("broken"), List.of())));
         node.start("cy", "desk");
         assertThat(sessionOf("cy").gpus()).containsExactly("GPU-a");
     }
@@ -82,7 +83,7 @@ class GpusTest {
         assertThat(node.start("ada", "desk"))
                 .isInstanceOfSatisfying(
                         NodeAnswer.Impossible.class,
-                        no -> assertThat(no.reason()).contains("3 GPUs", "2 GPUs"));
+                        no -> assertThat(no.reason().text()).contains("3 GPUs", "2 GPUs"));
     }
 
     @ParameterizedTest

@@ -24,13 +24,14 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 
 /// Sends events to a [NodeState] and collects the effects, using a clock that the test controls.
 final class NodeStateFixture {
     static final long GIB = 1L << 30;
     static final long EPOCH = 1;
-    static final End FAILED = new End.Failed("it failed", List.of());
+    static final End FAILED = new End.Failed(Message.plain("it failed"), List.of());
 
     NodeState state;
     Instant now = Instant.parse("2026-11-22T08:00:00Z");

@@ -13,6 +13,7 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 
@@ -84,7 +85,7 @@ class NodeStateTest {
     @Test
     void a_key_is_free_again_after_the_end() {
         SessionId id = node.ready("ada", "desk");
-        node.on(new NodeEvent.Gone(id, new End.Lost("test")));
+        node.on(new NodeEvent.Gone(id, End.Lost.because(Message.plain("test"))));
         assertThat(node.start("ada", "desk")).isInstanceOf(NodeAnswer.Granted.class);
     }
 
@@ -152,7 +153,7 @@ class NodeStateTest {
         assertThat(node.start("ada", "desk"))
                 .isInstanceOfSatisfying(
                         NodeAnswer.Impossible.class,
-                        no -> assertThat(no.reason()).contains("16.0 GiB", "4.0 GiB", "raise node.capacity"));
+                        no -> assertThat(no.reason().text()).contains("16.0 GiB", "4.0 GiB", "raise node.capacity"));
     }
 
     @Test
@@ -199,7 +200,7 @@ class NodeStateTest {
         assertThat(((Draining) node.session(id).state()).because().sentence())
                 .isEqualTo("the app was not ready within 60 s");
         assertThat(node.state.live()).isEqualTo(1);
-        node.on(new NodeEvent.Gone(id, new End.Lost("test")));
+        node.on(new NodeEvent.Gone(id, End.Lost.because(Message.plain("test"))));
         assertThat(((Ended) node.session(id).state()).end().sentence()).isEqualTo("the app was not ready within 60 s");
         assertThat(node.state.live()).isZero();
     }
@@ -239,7 +240,7 @@ class NodeStateTest {
         SessionId id = node.ready("ada", "desk");
         node.takeEffects();
         node.stop(id);
-        node.on(new NodeEvent.Stop(id, new End.Idle("later")));
+        node.on(new NodeEvent.Stop(id, End.Idle.because(Message.plain("later"))));
         assertThat(node.takeEffects()).hasSize(1);
         node.on(new NodeEvent.Gone(id, new End.Exited(143, List.of())));
         assertThat(((Ended) node.session(id).state()).end()).isEqualTo(new End.Stopped("ada"));
@@ -263,7 +264,7 @@ class NodeStateTest {
         var ended = node.session(id);
         node.on(new NodeEvent.ProbeSucceeded(id));
         node.stop(id);
-        node.on(new NodeEvent.Gone(id, new End.Lost("again")));
+        node.on(new NodeEvent.Gone(id, End.Lost.because(Message.plain("again"))));
         node.on(new NodeEvent.ProbeFailed(id, NodeStateFixture.FAILED));
         assertThat(node.session(id)).isEqualTo(ended);
     }
@@ -282,7 +283,8 @@ class NodeStateTest {
 
     @Test
     void limits_the_number_of_ended_sessions() {
-        for (int i = 0; i < 8; i++) node.on(new NodeEvent.Gone(node.ready("ada", "desk"), new End.Lost("test")));
+        for (int i = 0; i < 8; i++)
+            node.on(new NodeEvent.Gone(node.ready("ada", "desk"), End.Lost.because(Message.plain("test"))));
         assertThat(node.state.ended()).isEqualTo(5);
     }
 

@@ -21,6 +21,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.text.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,7 +90,7 @@ class NodeStateWalkTest {
             for (int i = 0; i < 200; i++) {
                 for (Session session : node.state.sessions())
                     if (session.state().word().equals("draining"))
-                        node.on(new NodeEvent.Gone(session.id(), new End.Lost("at last")));
+                        node.on(new NodeEvent.Gone(session.id(), End.Lost.because(Message.plain("at last"))));
                 node.advance(Duration.ofSeconds(10));
                 check();
             }
@@ -100,7 +101,7 @@ class NodeStateWalkTest {
             SessionId id = known.isEmpty() || random.nextInt(50) == 0
                     ? NodeStateFixture.id(1_000_000)
                     : known.get(Math.max(0, known.size() - 1 - random.nextInt(12)));
-            End end = new End.Lost("walk " + random.nextInt());
+            End end = End.Lost.because(Message.plain("walk " + random.nextInt()));
             return switch (random.nextInt(14)) {
                 case 0, 1, 2, 3 -> startEvent();
                 case 4, 5, 6 -> new NodeEvent.Launched(id, NodeStateFixture.workload(id));

@@ -12,6 +12,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.junit.jupiter.api.Test;
 
 /// Tests how a node responds to the placement calls of other nodes.
@@ -150,7 +151,7 @@ class ReserveTest {
         queryAsWaiter("ada", Duration.ofSeconds(9));
         queryAsWaiter("ben", Duration.ofSeconds(5));
         assertThat(queryAsWaiter("cy", Duration.ofSeconds(7)).waitersAhead()).isEqualTo(1);
-        node.on(new NodeEvent.Gone(full.getFirst(), new End.Lost("test")));
+        node.on(new NodeEvent.Gone(full.getFirst(), End.Lost.because(Message.plain("test"))));
         assertThat(query("dee", 1).hasRoom()).as("who just came").isFalse();
         assertThat(reserve("dee", "click", 1)).isInstanceOf(NodeAnswer.Full.class);
         assertThat(queryAsWaiter("cy", Duration.ofSeconds(7)).hasRoom()).isFalse();
@@ -163,7 +164,7 @@ class ReserveTest {
         List<SessionId> full = fill();
         queryAsWaiter("ada", Duration.ofSeconds(9));
         queryAsWaiter("ben", Duration.ofSeconds(5));
-        full.subList(0, 2).forEach(id -> node.on(new NodeEvent.Gone(id, new End.Lost("test"))));
+        full.subList(0, 2).forEach(id -> node.on(new NodeEvent.Gone(id, End.Lost.because(Message.plain("test")))));
         assertThat(queryAsWaiter("ben", Duration.ofSeconds(5)).hasRoom()).isTrue();
         assertThat(reserve("ben", "wait", 1, Duration.ofSeconds(5))).isInstanceOf(NodeAnswer.Granted.class);
         assertThat(query("dee", 1).hasRoom()).as("the rest is ada's").isFalse();
@@ -173,7 +174,7 @@ class ReserveTest {
     void a_waiter_that_stops_polling_blocks_no_one_but_keeps_its_position() {
         List<SessionId> full = fill();
         queryAsWaiter("ada", Duration.ofSeconds(9));
-        node.on(new NodeEvent.Gone(full.getFirst(), new End.Lost("test")));
+        node.on(new NodeEvent.Gone(full.getFirst(), End.Lost.because(Message.plain("test"))));
         node.now = node.now.plus(Duration.ofMillis(999));
         assertThat(query("dee", 1).hasRoom()).isFalse();
         node.now = node.now.plus(Duration.ofMillis(1));
@@ -190,7 +191,7 @@ class ReserveTest {
         node.demand = new Resources(1000, 3 * NodeStateFixture.GIB);
         queryAsWaiter("ada", Duration.ofSeconds(9));
         node.demand = new Resources(1000, NodeStateFixture.GIB);
-        node.on(new NodeEvent.Gone(full.getFirst(), new End.Lost("test")));
+        node.on(new NodeEvent.Gone(full.getFirst(), End.Lost.because(Message.plain("test"))));
         assertThat(query("ben", 1).hasRoom()).isTrue();
     }
 
@@ -201,7 +202,7 @@ class ReserveTest {
         queryAsWaiter("ben", Duration.ofSeconds(8));
         withdraw("ada", "wait", NodeEvent.Extent.LINE);
         assertThat(query("cy", 1).waitersAhead()).isEqualTo(1);
-        node.on(new NodeEvent.Gone(full.getFirst(), new End.Lost("test")));
+        node.on(new NodeEvent.Gone(full.getFirst(), End.Lost.because(Message.plain("test"))));
         reserve("ben", "wait", 1, Duration.ofSeconds(8));
         assertThat(query("cy", 1).waitersAhead()).isZero();
     }
@@ -219,7 +220,7 @@ class ReserveTest {
                 Optional.of(Duration.ofSeconds(8)),
                 Duration.ofMillis(400)));
         assertThat(queryAsWaiter("ben", Duration.ofSeconds(5)).waitersAhead()).isEqualTo(1);
-        full.subList(0, 2).forEach(id -> node.on(new NodeEvent.Gone(id, new End.Lost("test"))));
+        full.subList(0, 2).forEach(id -> node.on(new NodeEvent.Gone(id, End.Lost.because(Message.plain("test")))));
         assertThat(queryAsWaiter("ben", Duration.ofSeconds(5)).hasRoom()).isTrue();
         reserve("ada", "wait", 1, Duration.ofSeconds(9));
         assertThat(queryAsWaiter("ben", Duration.ofSeconds(5)).waitersAhead()).isZero();
@@ -232,7 +233,7 @@ class ReserveTest {
         queryAsWaiter("ben", Duration.ofSeconds(8));
         withdraw("ada", "another-click", NodeEvent.Extent.SERVED);
         assertThat(query("cy", 1).waitersAhead()).isEqualTo(1);
-        node.on(new NodeEvent.Gone(full.getFirst(), new End.Lost("test")));
+        node.on(new NodeEvent.Gone(full.getFirst(), End.Lost.because(Message.plain("test"))));
         assertThat(reserve("ada", "another-click", 1, Duration.ofSeconds(9))).isInstanceOf(NodeAnswer.Granted.class);
     }
 

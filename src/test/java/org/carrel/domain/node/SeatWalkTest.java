@@ -28,6 +28,7 @@ import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.junit.jupiter.api.Test;
 
@@ -141,7 +142,7 @@ class SeatWalkTest {
                 boolean seat = node.state.entries.get(session.id()).isSeat();
                 if (random.nextInt(4) == 0) continue;
                 if (session.state() instanceof Draining)
-                    return new NodeEvent.Gone(session.id(), new End.Lost("at last"));
+                    return new NodeEvent.Gone(session.id(), End.Lost.because(Message.plain("at last")));
                 if (session.state() instanceof Starting starting) {
                     if (starting.workload().isPresent()) return new NodeEvent.ProbeSucceeded(session.id());
                     if (!seat) return new NodeEvent.Launched(session.id(), NodeStateFixture.workload(session.id()));

@@ -16,6 +16,7 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.junit.jupiter.api.Test;
 
@@ -99,7 +100,7 @@ class WarmTest {
         assertThat(node.session(cy).state()).isInstanceOf(Reserved.class);
         assertThat(node.session(young).state()).isInstanceOf(Draining.class);
         assertThat(node.session(old).state()).as("one was enough").isInstanceOf(Ready.class);
-        node.on(new NodeEvent.Gone(young, new End.Lost("test")));
+        node.on(new NodeEvent.Gone(young, End.Lost.because(Message.plain("test"))));
         assertThat(node.session(cy).state()).isInstanceOf(Starting.class);
     }
 

@@ -22,6 +22,7 @@ import org.carrel.domain.session.SessionState.Draining;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Reserved;
 import org.carrel.domain.session.SessionState.Starting;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.junit.jupiter.api.Test;
 
@@ -72,7 +73,7 @@ class WarmWalkTest {
             for (int i = 0; i < 20; i++) {
                 for (Session session : node.state.sessions())
                     if (session.state() instanceof Draining)
-                        node.on(new NodeEvent.Gone(session.id(), new End.Lost("at last")));
+                        node.on(new NodeEvent.Gone(session.id(), End.Lost.because(Message.plain("at last"))));
                 node.advance(Duration.ofSeconds(10));
                 check();
             }
@@ -94,7 +95,7 @@ class WarmWalkTest {
                     yield startEvent(NodeStateFixture.key("u" + random.nextInt(6), app), app, Optional.of("ab"));
                 }
                 case 4, 5, 6, 7, 8 -> progressEvent(id);
-                case 9 -> new NodeEvent.Gone(id, new End.Lost("walk"));
+                case 9 -> new NodeEvent.Gone(id, End.Lost.because(Message.plain("walk")));
                 case 10 -> new NodeEvent.Retire(id, new End.Stopped("its time"));
                 default -> new NodeEvent.Tick();
             };

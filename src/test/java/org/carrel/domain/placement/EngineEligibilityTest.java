@@ -12,6 +12,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.junit.jupiter.api.Test;
 
 /// Tests the message for an app whose engine no node has.
@@ -33,7 +34,7 @@ class EngineEligibilityTest {
     }
 
     private static Optional<String> missing(Optional<String> engine, KnownNode... nodes) {
-        return Eligibility.missingEngine(new KnownNodes(List.of(nodes)), engine);
+        return Eligibility.missingEngine(new KnownNodes(List.of(nodes)), engine).map(Message::text);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.junit.jupiter.api.Test;
 
@@ -154,16 +155,18 @@ class KnownNodesTest {
             assertThat(nodes.newHome(PlacementRequest.of(KnownNodeFixtures.key("u" + i), KnownNodeFixtures.DEMAND)
                             .with(unplaced)))
                     .contains(first);
-        assertThat(Eligibility.of(n1, REQUEST.with(new HomeLocation.Local(Optional.of(n2.name()), storage))))
+        assertThat(Eligibility.of(n1, REQUEST.with(new HomeLocation.Local(Optional.of(n2.name()), storage)))
+                        .map(Message::text))
                 .contains("does not have the home directory of _data.desk");
     }
 
     @Test
     void lists_the_reasons_if_no_node_is_eligible() {
         assertThat(Eligibility.explainNoEligibleNode(
-                        KnownNodeFixtures.knownNodes(
-                                KnownNodeFixtures.draining(n1), KnownNodeFixtures.withApps(n2, Set.of())),
-                        REQUEST))
+                                KnownNodeFixtures.knownNodes(
+                                        KnownNodeFixtures.draining(n1), KnownNodeFixtures.withApps(n2, Set.of())),
+                                REQUEST)
+                        .text())
                 .isEqualTo("no server can run desk right now: n1 is being drained, n2 does not have desk; "
                         + "check the servers, or try again later");
     }
@@ -177,7 +180,7 @@ class KnownNodesTest {
             KnownNode first, KnownNode not, PlacementRequest placementRequest, String reason) {
         assertThat(KnownNodeFixtures.knownNodes(first, not).candidates(placementRequest))
                 .containsExactly(first.name());
-        assertThat(Eligibility.of(not, placementRequest)).contains(reason);
+        assertThat(Eligibility.of(not, placementRequest).map(Message::text)).contains(reason);
     }
 
     private static Set<NodeName> lockServers(KnownNodes knownNodes, Duration later) {

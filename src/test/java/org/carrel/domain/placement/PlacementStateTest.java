@@ -11,6 +11,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 import org.junit.jupiter.api.Test;
 
 class PlacementStateTest {
@@ -289,7 +290,9 @@ class PlacementStateTest {
             if (!wasPlaced)
                 for (var state : fresh.nodes.values())
                     for (var session : state.sessions())
-                        fresh.on(session.node(), new NodeEvent.LaunchFailed(session.id(), new End.Lost("test")));
+                        fresh.on(
+                                session.node(),
+                                new NodeEvent.LaunchFailed(session.id(), End.Lost.because(Message.plain("test"))));
             assertThat(fresh.live(REQUEST.key())).as("after %d calls", steps).isEqualTo(wasPlaced ? 1 : 0);
             assertThat(placement.placing.isDone()).isTrue();
         }
@@ -342,7 +345,8 @@ class PlacementStateTest {
         PlacementRequest another = PlacementRequest.of(KnownNodeFixtures.key("ben"), KnownNodeFixtures.DEMAND)
                 .with(new HomeLocation.Local(Optional.of(home)));
         PlacementCluster.PlacementRun away = cluster.place(another, "c2").runFor(Duration.ofSeconds(1));
-        assertThat(away.stage()).isEqualTo(new PlacementStage.HomeUnavailable(home, "is not responding"));
+        assertThat(away.stage())
+                .isEqualTo(new PlacementStage.HomeUnavailable(home, Message.plain("is not responding")));
     }
 
     @Test
@@ -359,7 +363,9 @@ class PlacementStateTest {
         assertThat(cluster.place("ada", "c").run().stage())
                 .isInstanceOfSatisfying(
                         PlacementStage.Finished.class,
-                        over -> assertThat(((PlacementOutcome.Unplaceable) over.outcome()).reason())
+                        over -> assertThat(((PlacementOutcome.Unplaceable) over.outcome())
+                                        .reason()
+                                        .text())
                                 .contains("n1 does not have desk"));
     }
 

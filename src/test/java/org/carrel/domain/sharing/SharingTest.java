@@ -160,6 +160,6 @@ class SharingTest {
     }
 
     private String rejectionReason(UserId by, SharingChange change) {
-        return sharing.on(change, by, ADA, now) instanceof Outcome.Refused(var why) ? why : "";
+        return sharing.on(change, by, ADA, now) instanceof Outcome.Refused(var why) ? why.text() : "";
     }
 }

@@ -16,6 +16,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Visitor;
 import org.carrel.domain.visitor.VisitorQueue.Answer;
 import org.junit.jupiter.api.Test;
@@ -172,6 +173,7 @@ class VisitorQueueTest {
         sessions.set(
                 which,
                 session.withState(new SessionState.Ended(
-                        new End.Idle("its visitor has left"), session.since().plus(stay))));
+                        End.Idle.because(Message.plain("its visitor has left")),
+                        session.since().plus(stay))));
     }
 }

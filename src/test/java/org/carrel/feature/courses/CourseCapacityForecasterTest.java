@@ -28,6 +28,7 @@ import org.carrel.domain.placement.KnownNode;
 import org.carrel.domain.placement.KnownNode.Reach;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Forecast;
@@ -114,7 +115,10 @@ class CourseCapacityForecasterTest {
         Course few = course("Few", "quiz", 4, Duration.ZERO);
         agent.startSession(new SessionKey(new UserId("s1"), QUIZ.id(), "default"), new RequestId("a"));
         assertThat(forecast(few).findings()).isEmpty();
-        agent.current().sessions().keySet().forEach(id -> agent.stop(id, new End.Failed("no xyz", List.of())));
+        agent.current()
+                .sessions()
+                .keySet()
+                .forEach(id -> agent.stop(id, new End.Failed(Message.plain("no xyz"), List.of())));
         assertThat(forecast(few).findings()).containsExactly(new Finding(Kind.FAILING, "Quiz", 0));
     }
 

@@ -19,6 +19,7 @@ import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Launching;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.api.PackageBuilder;
 import org.carrel.session.kind.SessionPackages;
@@ -117,9 +118,10 @@ class EnvironmentsTest {
         AppCatalog ofAgent = new NodeAppCatalog(catalog, Optional.empty());
         AppCatalog.Entry entry = ofAgent.find(new SessionKey(new UserId("ben"), LAB.id(), "default"))
                 .orElseThrow();
-        assertThat(entry.problem()).contains("another system");
+        assertThat(entry.problem().map(Message::text)).contains("another system");
         assertThatIOException().isThrownBy(() -> ofAgent.awaitEnvironment(entry.app(), Duration.ZERO));
-        assertThat(catalog.find(LAB.id()).orElseThrow().problem()).isEmpty();
+        assertThat(catalog.find(LAB.id()).orElseThrow().problem().map(Message::text))
+                .isEmpty();
     }
 
     @Test

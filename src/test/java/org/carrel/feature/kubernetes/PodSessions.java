@@ -138,7 +138,7 @@ final class PodSessions implements AutoCloseable {
         assertThat(await(
                         id,
                         it -> it instanceof WorkloadStatus.Waiting(var queue)
-                                && queue.reason().contains(reason)))
+                                && queue.reason().text().contains(reason)))
                 .isInstanceOf(WorkloadStatus.Waiting.class);
     }
 

@@ -47,7 +47,7 @@ class PodStateTest {
     void a_waiting_pod_has_a_reason(String recording, String reason) {
         assertThat(PodEnds.of(state(recording))).isEmpty();
         assertThat(state(recording).isRunning()).isFalse();
-        assertThat(PodWaitReasons.of(state(recording), List.of())).contains(reason);
+        assertThat(PodWaitReasons.of(state(recording), List.of()).text()).contains(reason);
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.StartResult;
 import org.carrel.support.Await;
@@ -43,7 +44,7 @@ class StartRecorderTest {
         Session ready = start("ada");
         Session failed = start("ben");
         agent.ready(ready.id());
-        agent.end(failed.id(), new End.Failed("no such package", List.of()));
+        agent.end(failed.id(), new End.Failed(Message.plain("no such package"), List.of()));
         Summary wait = recorded(Metric.WAIT);
         for (Session session : List.of(ready, failed))
             recorder.follow(agent.current().session(session.id()).orElseThrow(), Duration.ZERO);
@@ -53,7 +54,7 @@ class StartRecorderTest {
 
     @Test
     void a_canceled_start_is_not_a_failure() throws Exception {
-        agent.end(start("ada").id(), new End.Failed("no such package", List.of()));
+        agent.end(start("ada").id(), new End.Failed(Message.plain("no such package"), List.of()));
         agent.end(start("ben").id(), new End.Stopped("ben"));
         assertThat(recorded(Metric.FAILED_START).count()).isEqualTo(1);
     }

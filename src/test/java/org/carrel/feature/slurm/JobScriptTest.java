@@ -123,7 +123,8 @@ class JobScriptTest {
 
     private String failure(TestJob job) throws Exception {
         return JobSetupFailure.explain(start(job.running("true")).waitFor(), read("comment"))
-                .orElseThrow();
+                .orElseThrow()
+                .text();
     }
 
     private Process start(TestJob job) throws Exception {

@@ -16,6 +16,7 @@ import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination;
 import org.carrel.domain.session.Termination.Cause;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.SystemAccountMapping;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchException;
@@ -79,7 +80,7 @@ abstract class SlurmContract extends EngineContract {
         return activeJobs(id) > 0;
     }
 
-    private static Map<TestJob, String> impossibleJobs() {
+    private static Map<TestJob, Message> impossibleJobs() {
         return Map.ofEntries(
                 Map.entry(new TestJob("user1", "account=none"), SlurmMessages.NO_ACCOUNT),
                 Map.entry(new TestJob("user2", "account=course"), SlurmMessages.NO_ACCOUNT),
@@ -109,7 +110,7 @@ abstract class SlurmContract extends EngineContract {
     @Test
     void an_impossible_job_ends_with_a_reason_if_only_slurm_can_judge_it() throws Exception {
         areLimitsUnknown = true;
-        Map<TestJob, String> jobs = impossibleJobs();
+        Map<TestJob, Message> jobs = impossibleJobs();
         for (TestJob job : jobs.keySet()) submit(job);
         for (var each : jobs.entrySet()) {
             SessionId id = each.getKey().id;
@@ -129,7 +130,8 @@ abstract class SlurmContract extends EngineContract {
         awaitAlive(submit(new TestJob("user1", "qos=single hours=0.5")));
         SessionId limited = submit(new TestJob("user1", "qos=single hours=0.5"));
         assertThat(engine.status(submit(new TestJob("user1", "qos=single hours=0.5"))))
-                .contains(JobStates.cannotStart("you have already submitted as many jobs as Slurm allows"));
+                .contains(JobStates.cannotStart(
+                        Message.of("slurm.submit-limit", "you have already submitted as many jobs as Slurm allows")));
         SessionId first = submit(new TestJob("user2", "partition=long cpu=4"));
         SessionId second = submit(new TestJob("user3", "partition=long cpu=4"));
         SessionId closed = submit(new TestJob("user2", "partition=closed"));
@@ -181,7 +183,8 @@ abstract class SlurmContract extends EngineContract {
         stopScheduler();
         try {
             assertThat(engine.status(submit(new TestJob("user1", ""))))
-                    .contains(JobStates.cannotStart("Slurm is not reachable; try again later"));
+                    .contains(JobStates.cannotStart(
+                            Message.of("slurm.unreachable", "Slurm is not reachable; try again later")));
             awaitReason(waiting, "not responding");
             Await.until("an alert", () -> engine.activeAlerts().toString().contains("Unable to contact"));
         } finally {
@@ -238,7 +241,7 @@ abstract class SlurmContract extends EngineContract {
                 .hasSize(4)
                 .asString()
                 .contains("sessions.accounts", "no partition gone", "no account x", "no QoS y");
-        assertThat(report.warnings()).hasSize(2).asString().contains("closed is not up", SlurmMessages.TOO_LONG);
+        assertThat(report.warnings()).hasSize(2).asString().contains("closed is not up", SlurmMessages.TOO_LONG.text());
     }
 
     SessionId submit(TestJob job) throws Exception {
@@ -254,7 +257,7 @@ abstract class SlurmContract extends EngineContract {
         WorkloadStatus status = awaitStatus(
                 id,
                 it -> it instanceof WorkloadStatus.Waiting(var queue)
-                        && queue.reason().contains(reason));
+                        && queue.reason().text().contains(reason));
         return ((WorkloadStatus.Waiting) status).queue();
     }
 
@@ -273,7 +276,7 @@ abstract class SlurmContract extends EngineContract {
     }
 
     static WorkloadStatus terminated(Cause cause) {
-        return new WorkloadStatus.Terminated(new Termination(cause, ""));
+        return new WorkloadStatus.Terminated(new Termination(cause, Message.EMPTY));
     }
 
     static boolean isInAnHour(Instant time) {

@@ -120,7 +120,7 @@ class SlurmEngineTest extends SlurmContract {
         setPaused(true);
         SessionId id = submit(new TestJob("stranger", ""));
         setPaused(false);
-        assertThat(awaitEnd(id).toString()).contains(SlurmMessages.NOT_ACCEPTED, "Socket timed out");
+        assertThat(awaitEnd(id).toString()).contains(SlurmMessages.NOT_ACCEPTED.text(), "Socket timed out");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.protocol.SlurmCommand.Query;
 import org.carrel.support.TestClock;
@@ -19,7 +20,7 @@ class SlurmPolicyTest {
     void a_cluster_without_accounting_has_only_the_limits_of_its_partitions() throws Exception {
         slurm.overrides.put(Query.CONFIGURATION, "AccountingStorageEnforce = none");
         assertThat(refusal("stranger", "account=any")).isEmpty();
-        assertThat(refusal("stranger", "hours=3")).contains(SlurmMessages.TOO_LONG);
+        assertThat(refusal("stranger", "hours=3")).contains(SlurmMessages.TOO_LONG.text());
     }
 
     @Test
@@ -42,9 +43,9 @@ class SlurmPolicyTest {
         slurm.overrides.put(Query.QOS, "normal||||\nbig|DenyOnLimit,PartitionTimeLimit|1-00:00:00|cpu=4|gres/gpu=1");
         assertThat(refusal("user1", "qos=big hours=24 cpu=4 gpus=1 mib=1436")).isEmpty();
         for (String options : List.of("qos=normal cpu=2", "qos=big gpus=2", "qos=big mib=1437"))
-            assertThat(refusal("user1", options)).contains(SlurmMessages.OVER_LIMIT);
-        assertThat(refusal("user1", "qos=normal hours=2")).contains(SlurmMessages.TOO_LONG);
-        assertThat(refusal("user1", "partition=long")).contains(SlurmMessages.NO_ACCOUNT);
+            assertThat(refusal("user1", options)).contains(SlurmMessages.OVER_LIMIT.text());
+        assertThat(refusal("user1", "qos=normal hours=2")).contains(SlurmMessages.TOO_LONG.text());
+        assertThat(refusal("user1", "partition=long")).contains(SlurmMessages.NO_ACCOUNT.text());
     }
 
     @Test
@@ -52,7 +53,7 @@ class SlurmPolicyTest {
         slurm.overrides.put(Query.ASSOCIATIONS, "test|lab||normal||cpu=1");
         slurm.overrides.put(Query.QOS, "normal|Relative|01:00:00|cpu=2|mem=50M");
         assertThat(refusal("user1", "cpu=4 mib=1000")).isEmpty();
-        assertThat(refusal("user1", "hours=2")).contains(SlurmMessages.TOO_LONG);
+        assertThat(refusal("user1", "hours=2")).contains(SlurmMessages.TOO_LONG.text());
     }
 
     @Test
@@ -66,8 +67,8 @@ class SlurmPolicyTest {
         slurm.overrides.put(Query.NODES, "short|4|4000|gpu:2080:2(S:0,1),gpu:1g.5gb:1(S:1),shard:8");
         assertThat(refusal("user1", "gpus=3")).isEmpty();
         assertThat(refusal("user1", "gpus=2 gpu-type=2080")).isEmpty();
-        assertThat(refusal("user1", "gpus=4")).contains(SlurmMessages.TOO_LARGE);
-        assertThat(refusal("user1", "gpus=2 gpu-type=1g.5gb")).contains(SlurmMessages.TOO_LARGE);
+        assertThat(refusal("user1", "gpus=4")).contains(SlurmMessages.TOO_LARGE.text());
+        assertThat(refusal("user1", "gpus=2 gpu-type=1g.5gb")).contains(SlurmMessages.TOO_LARGE.text());
     }
 
     @Test
@@ -86,6 +87,7 @@ class SlurmPolicyTest {
     private Optional<String> refusal(String user, String options) throws Exception {
         TestJob job = new TestJob(user, options);
         return SlurmPolicy.read(query -> slurm.runAs(job.user, query).textOrThrow())
-                .refusal(SlurmOptions.allocation(job.app));
+                .refusal(SlurmOptions.allocation(job.app))
+                .map(Message::text);
     }
 }

@@ -2,16 +2,13 @@ package org.carrel.feature.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsFixture;
 import org.carrel.domain.app.App;
 import org.carrel.launch.protocol.SlurmCommand.Allocation;
 import org.carrel.server.EngineProvider;
-import org.carrel.support.JavaSources;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,19 +79,6 @@ class SlurmSettingsTest {
         assertThat(check.call().warnings()).anyMatch(line -> line.contains("PrivateData"));
         slurm.controller = FakeSlurm.Controller.DOWN;
         assertThat(check.call().errors()).singleElement().asString().contains("Unable to contact");
-    }
-
-    @Test
-    void every_reason_has_a_french_translation() throws Exception {
-        String french = Files.readString(Path.of("src/main/resources/web/messages/fr.engine.json"));
-        String source = JavaSources.read("SlurmMessages") + JavaSources.read("JobSetupFailure");
-        assertThat(Pattern.compile("(?:[=,]\\s+|withDetail\\()\"(\\w[^\"]+)\"")
-                        .matcher(source.replaceAll("///.*", ""))
-                        .results()
-                        .map(it -> it.group(1))
-                        .filter(it -> !it.endsWith(": ")))
-                .hasSizeGreaterThan(25)
-                .allMatch(message -> french.contains("\"engine." + message + "\""));
     }
 
     private SettingsFixture file(String settings) {

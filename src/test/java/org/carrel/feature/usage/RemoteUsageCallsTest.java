@@ -134,7 +134,7 @@ class RemoteUsageCallsTest {
     void audit_log_entries_are_transferred_unchanged() throws Exception {
         AuditLine.Mark mark = new AuditLine.Mark(NOON.plusNanos(7), -3);
         AuditQuery query = new AuditQuery(Optional.of(new UserId("ada")), Set.of("notice"), NOON, mark, 5);
-        List<AuditLine> lines = List.of(new AuditLine(mark, "of-a-newer-version", "", "ok", Map.of("text", "")));
+        List<AuditLine> lines = List.of(new AuditLine(mark, "of-a-newer-version", "", "ok", Map.of("text", ""), null));
         FakeNode withLog = new FakeNode() {
             @Override
             public List<AuditLine> audit(AuditQuery asked) {

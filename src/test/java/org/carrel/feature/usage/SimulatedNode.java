@@ -38,6 +38,7 @@ import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.usage.model.SessionPeriods;
 
 /// One node of a [SimulatedMonth]. The node uses the agent's real `NodeState`, with a journal and processes that
@@ -227,7 +228,8 @@ final class SimulatedNode {
             Workload workload = workload(process.session.id());
             Session session = process.session;
             if (!process.isRunning())
-                session = session.withState(new Ended(new End.Lost("its program was gone"), time.instant()));
+                session = session.withState(
+                        new Ended(End.Lost.because(Message.plain("its program was gone")), time.instant()));
             else if (process.ready.isPresent()) session = session.withState(new Ready(workload));
             else session = session.withState(new Starting(time.instant().plus(START_TIMEOUT), Optional.of(workload)));
             adopted.add(new Adopted(session, START_TIMEOUT));

@@ -21,6 +21,7 @@ import org.carrel.base.BackgroundTask;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.Launcher;
@@ -39,9 +40,9 @@ import org.junit.jupiter.api.Test;
 /// Tests the node's half without starting a process. The test itself speaks the protocol of `carrel inside`.
 class EngineLauncherTest extends EngineLauncherFixture {
     private static final WorkloadStatus ALIVE = new WorkloadStatus.Alive();
-    private static final WorkloadStatus QUEUED = new WorkloadStatus.Waiting(QueueStatus.of("no room"));
+    private static final WorkloadStatus QUEUED = new WorkloadStatus.Waiting(QueueStatus.of(Message.plain("no room")));
     private static final WorkloadStatus OUT_OF_MEMORY =
-            new WorkloadStatus.Terminated(new Termination(Termination.Cause.MEMORY, "2 GB"));
+            new WorkloadStatus.Terminated(new Termination(Termination.Cause.MEMORY, Message.plain("2 GB")));
 
     private SessionId id;
     private InsideCredentials credentials;

@@ -22,6 +22,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.CgroupWriter;
@@ -156,7 +157,7 @@ class StarterWireTest {
                             .with("path", "/home"))),
             new Response.HungFiles(List.of("/srv/homes/ada")),
             new Response.Slurm(new SlurmRunner.Output(1, "text", "errors")),
-            new Response.Refused("no such program: R"),
+            new Response.Refused(Message.plain("no such program: R")),
             new Response.Failed(""));
 
     @Test

@@ -15,6 +15,7 @@ import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.support.FakeUsers;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,14 @@ class MergedSessionsTest {
     @Test
     void a_sample_does_not_count_as_a_change_and_is_removed_with_its_session() {
         Sample sample = new Sample(
-                1, 1, List.of(), List.of(), 0, Instant.EPOCH, new IdleVerdict.Stop("unused"), Optional.empty());
+                1,
+                1,
+                List.of(),
+                List.of(),
+                0,
+                Instant.EPOCH,
+                new IdleVerdict.Stop(Message.plain("unused")),
+                Optional.empty());
         assertThat(merged.updatePeer(N2, Map.of(adas.id(), adas), Map.of())).isTrue();
         assertThat(merged.updatePeer(N2, Map.of(adas.id(), adas), Map.of(adas.id(), sample)))
                 .isFalse();

@@ -13,11 +13,13 @@ import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
+import org.carrel.domain.session.End;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.peer.rpc.NodeMessages.SessionJson;
 import org.junit.jupiter.api.Test;
@@ -32,8 +34,8 @@ class NodeMessageCodecTest {
             Resources.NONE,
             new NodeName("n1"),
             Instant.EPOCH,
-            STARTING.withQueue(Optional.of(
-                    new QueueStatus("All GPUs are in use.", OptionalInt.of(2), Optional.of(Instant.EPOCH)))));
+            STARTING.withQueue(Optional.of(new QueueStatus(
+                    Message.plain("All GPUs are in use."), OptionalInt.of(2), Optional.of(Instant.EPOCH)))));
 
     private final String message = Json.text(NodeMessageCodec.toJson(WAITING));
 
@@ -54,6 +56,26 @@ class NodeMessageCodecTest {
     @Test
     void a_node_that_does_not_know_the_field_sees_a_starting_session() {
         assertThat(decode(message.replace("\"queue\"", "\"unknown\""))).isEqualTo(WAITING.withState(STARTING));
+    }
+
+    @Test
+    void the_key_of_an_end_travels_beside_the_released_text() {
+        End end = End.Idle.because(Message.of("a.b", "it took {time}", "2 h"));
+        String json = Json.text(NodeMessageCodec.toJson(end));
+        assertThat(json).startsWith("{\"kind\":\"idle\",\"text\":\"it took 2 h\"");
+        assertThat(Json.text(decodeEnd(json).message())).isEqualTo(Json.text(end.message()));
+    }
+
+    @Test
+    void an_end_from_an_older_node_keeps_its_sentence_and_has_no_key() {
+        End end = decodeEnd("{\"kind\":\"stopped\",\"text\":\"ada, who says: bye\"}");
+        assertThat(end.sentence()).isEqualTo("stopped by ada, who says: bye");
+        assertThat(end.message().toField()).isNull();
+    }
+
+    private static End decodeEnd(String json) {
+        return NodeMessageCodec.end(
+                NodeMessageCodec.read(json.getBytes(StandardCharsets.UTF_8), NodeMessages.EndJson.class));
     }
 
     private static Session decode(String json) {

@@ -36,6 +36,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,7 +124,7 @@ class PlacementMessagesTest {
                                         new NodeAnswer.Existing(SESSION),
                                         new NodeAnswer.Full("no memory", Duration.ofSeconds(5)),
                                         new NodeAnswer.Draining(),
-                                        new NodeAnswer.Impossible("the disk is full"),
+                                        new NodeAnswer.Impossible(Message.plain("the disk is full")),
                                         new NodeAnswer.Superseded(FENCING_TOKEN),
                                         new NodeAnswer.Restarted(4),
                                         new NodeAnswer.Withdrawn(),
@@ -138,7 +139,7 @@ class PlacementMessagesTest {
                                                 5,
                                                 true,
                                                 true,
-                                                Optional.of("why")),
+                                                Optional.of(Message.plain("why"))),
                                         new NodeAnswer.Report(
                                                 load,
                                                 4,
@@ -244,6 +245,7 @@ class PlacementMessagesTest {
                 null,
                 null,
                 null,
+                null,
                 null);
         List<PlacementCall> looks =
                 calls().filter(PlacementCall.Query.class::isInstance).toList();
@@ -262,6 +264,8 @@ class PlacementMessagesTest {
     }
 
     private static Optional<String> problem(PlacementReply reply) {
-        return reply instanceof PlacementReply.OfAgent(NodeAnswer.Report report) ? report.problem() : Optional.empty();
+        return reply instanceof PlacementReply.OfAgent(NodeAnswer.Report report)
+                ? report.problem().map(Message::text)
+                : Optional.empty();
     }
 }

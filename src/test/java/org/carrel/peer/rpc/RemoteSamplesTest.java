@@ -12,6 +12,7 @@ import org.carrel.cluster.view.Sample;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.StopEffect;
+import org.carrel.domain.text.Message;
 import org.carrel.peer.rpc.NodeMessages.SampleJson;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,7 @@ class RemoteSamplesTest {
                 new IdleVerdict.Keep("it works", Instant.MAX),
                 new IdleVerdict.Keep("it was used", NOON),
                 new IdleVerdict.Warn("nobody uses it", NOON, true),
-                new IdleVerdict.Stop("nobody used it"))) {
+                new IdleVerdict.Stop(Message.plain("nobody used it")))) {
             Map<SessionId, Sample> first = transfer(Map.of(ID, sample(3, verdict)), Map.of());
             Sample second = transfer(Map.of(ID, sample(5, verdict)), first).get(ID);
             assertThat(second)
@@ -46,7 +47,7 @@ class RemoteSamplesTest {
     @Test
     void other_nodes_learn_what_a_stop_would_do_to_the_workspace() {
         for (StopEffect effect : StopEffect.values()) {
-            Sample sent = sample(1, new IdleVerdict.Stop("x")).with(effect);
+            Sample sent = sample(1, new IdleVerdict.Stop(Message.plain("x"))).with(effect);
             assertThat(transfer(Map.of(ID, sent), Map.of()).get(ID).stopEffect())
                     .isEqualTo(effect);
         }
@@ -54,13 +55,14 @@ class RemoteSamplesTest {
 
     @Test
     void ignores_samples_of_sessions_that_the_sender_does_not_own() {
-        Sample one = sample(1, new IdleVerdict.Stop("x"));
+        Sample one = sample(1, new IdleVerdict.Stop(Message.plain("x")));
         assertThat(transfer(Map.of(FOREIGN, one), Map.of())).isEmpty();
     }
 
     @Test
     void keeps_samples_if_none_were_requested_and_drops_those_no_longer_reported() {
-        Map<SessionId, Sample> before = transfer(Map.of(ID, sample(1, new IdleVerdict.Stop("x"))), Map.of());
+        Map<SessionId, Sample> before =
+                transfer(Map.of(ID, sample(1, new IdleVerdict.Stop(Message.plain("x")))), Map.of());
         assertThat(RemoteSamples.merge(null, before, Set.of(ID))).isSameAs(before);
         assertThat(transfer(Map.of(), before)).isEmpty();
     }
@@ -68,7 +70,8 @@ class RemoteSamplesTest {
     @Test
     void limits_the_history_and_rejects_invalid_samples() {
         Map<SessionId, Sample> known = Map.of();
-        for (int i = 0; i < 100; i++) known = transfer(Map.of(ID, sample(i, new IdleVerdict.Stop("x"))), known);
+        for (int i = 0; i < 100; i++)
+            known = transfer(Map.of(ID, sample(i, new IdleVerdict.Stop(Message.plain("x")))), known);
         assertThat(known.get(ID).cpuHistory()).hasSize(60).endsWith(98.0, 99.0);
         SampleJson odd = new SampleJson(1, 1, 1, NOON, "perhaps", "x", null, "p".repeat(300), null, null, null);
         assertThatThrownBy(() -> RemoteSamples.merge(Map.of(ID.value(), odd), Map.of(), Set.of(ID)))

@@ -47,6 +47,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -475,10 +476,10 @@ class RemoteSessionCallsTest {
         agent.ready(session.id());
         awaitReplicated(session);
         for (var end : List.of(
-                new End.Idle("it was idle"),
+                End.Idle.because(Message.plain("it was idle")),
                 new End.Exited(137, List.of("a", "b")),
-                new End.Failed("no R", List.of()),
-                new End.Lost("the machine stopped"))) {
+                new End.Failed(Message.plain("no R"), List.of()),
+                End.Lost.because(Message.plain("the machine stopped")))) {
             agent.end(session.id(), end);
             awaitReplicated(session);
         }
@@ -546,7 +547,7 @@ class RemoteSessionCallsTest {
         Session lives = ((StartResult.Granted) original.startSession(key, new RequestId("once"))).session();
         Session ended = ((StartResult.Granted) copy.startSession(key, new RequestId("once"))).session();
         assertThat(lives.id()).isEqualTo(ended.id());
-        copy.end(ended.id(), new End.Lost("its program was gone"));
+        copy.end(ended.id(), End.Lost.because(Message.plain("its program was gone")));
         for (List<FakeAgent> order : List.of(List.of(copy, original), List.of(original, copy))) {
             List<InetSocketAddress> peers = new ArrayList<>();
             for (FakeAgent each : order) peers.add(openPeerServer(each).address());

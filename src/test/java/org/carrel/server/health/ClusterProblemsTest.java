@@ -10,6 +10,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.ManySessions;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class ClusterProblemsTest {
     @Test
     void failed_starts_are_counted_once_and_reported_for_a_while() {
         FailedStartAlerts starts = new FailedStartAlerts(() -> now);
-        End timeout = new End.Failed("timed out", List.of());
+        End timeout = new End.Failed(Message.plain("timed out"), List.of());
         starts.recordFailures(List.of(ended(1, timeout), ended(2, new End.Stopped("ada"))));
         starts.recordFailures(List.of(ended(1, timeout), ended(3, timeout)));
         starts.recordFailures(List.of());

@@ -19,6 +19,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -80,10 +81,10 @@ class MetricsTest {
             SessionId started = start("ben");
             SessionId failed = start("cyd");
             agent.ready(started);
-            agent.end(failed, new End.Failed("a sentence with /paths and numbers 17", List.of()));
+            agent.end(failed, new End.Failed(Message.plain("a sentence with /paths and numbers 17"), List.of()));
             awaitMetric("carrel_session_start_failures_total{app=\"faithful\",cause=\"failed\"} 1.0");
             awaitMetric("carrel_session_start_seconds_count{app=\"faithful\"} 1");
-            agent.end(adopted, new End.Idle("no input for 2 h"));
+            agent.end(adopted, End.Idle.because(Message.plain("no input for 2 h")));
             agent.end(started, new End.Stopped("ben"));
             awaitMetric("carrel_session_ends_total{app=\"faithful\",reason=\"idle\"} 1.0");
             awaitMetric("carrel_session_ends_total{app=\"faithful\",reason=\"stopped\"} 1.0");
@@ -95,7 +96,7 @@ class MetricsTest {
     @Test
     void the_wait_for_an_engine_is_not_part_of_the_startup_time() throws Exception {
         SessionId id = start("ada");
-        agent.waitForEngine(id, QueueStatus.of("All GPUs are in use."));
+        agent.waitForEngine(id, QueueStatus.of(Message.plain("All GPUs are in use.")));
         AtomicReference<Instant> now = new AtomicReference<>(FakeAgent.NOW);
         try (SessionMetricsRecorder recorder = new SessionMetricsRecorder(agent, metrics, now::get)) {
             Await.until("the session is tracked", () -> recorder.sessions() == 1);

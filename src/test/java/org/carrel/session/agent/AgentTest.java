@@ -210,7 +210,7 @@ class AgentTest {
             assertThat(bench.start(agent, "ada", "nothing"))
                     .isInstanceOfSatisfying(
                             StartResult.Impossible.class,
-                            no -> assertThat(no.reason()).contains("app nothing was not found"));
+                            no -> assertThat(no.reason().text()).contains("app nothing was not found"));
         }
     }
 
@@ -260,7 +260,7 @@ class AgentTest {
             Session session = AgentFixture.await(
                     agent, bench.startGranted(agent, "ada", "broken").id(), "ended");
             End.Failed end = (End.Failed) ((Ended) session.state()).end();
-            assertThat(end.cause()).isEqualTo("the process exited with status 3 before the app was ready");
+            assertThat(end.sentence()).isEqualTo("the process exited with status 3 before the app was ready");
             assertThat(end.lastLines()).contains("Error: no such package");
             assertThat(agent.current().nodes().getFirst().committed()).isEqualTo(Resources.NONE);
         }

@@ -63,7 +63,7 @@ class AgentUnderLoadTest {
                     case StartResult.Granted(var session) -> recordId(ids, session);
                     case StartResult.Existing(var session) -> recordId(ids, session);
                     case StartResult.Full(var shortage, var retryAfter) -> {
-                        assertThat(shortage).startsWith("n1 is full: all 12 session slots are in use");
+                        assertThat(shortage.text()).startsWith("n1 is full: all 12 session slots are in use");
                         assertThat(retryAfter).isPositive();
                     }
                     case StartResult.Waiting waiting -> throw new AssertionError("an agent lets nobody wait");
@@ -98,7 +98,7 @@ class AgentUnderLoadTest {
             assertThat(bench.start(agent, "ben", "desk"))
                     .isInstanceOfSatisfying(
                             StartResult.Impossible.class,
-                            no -> assertThat(no.reason()).startsWith("the disk of n1 is full: "));
+                            no -> assertThat(no.reason().text()).startsWith("the disk of n1 is full: "));
             assertThat(bench.start(agent, "ada", "desk")).isEqualTo(new StartResult.Existing(running));
         }
     }
@@ -155,7 +155,8 @@ class AgentUnderLoadTest {
             assertThat(((Ended) ended.state()).end())
                     .isInstanceOfSatisfying(
                             End.Idle.class,
-                            idle -> assertThat(idle.why()).startsWith("the session has been idle for 2 h"));
+                            idle -> assertThat(idle.sentence())
+                                    .startsWith("stopped because the session has been idle for 2 h"));
         }
     }
 

@@ -12,6 +12,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Source;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.support.FakeAgent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +49,7 @@ class BranchCheckoutsTest {
         choose(NEW, NEW, 0);
         BranchCheckouts checkouts = open();
         checkouts.update((_, _, _, _) -> Optional.of("unreachable"), () -> true);
-        assertThat(checkouts.entry(APP).problem()).contains("unreachable");
+        assertThat(checkouts.entry(APP).problem().map(Message::text)).contains("unreachable");
         assertThat(checkouts.status().failures()).containsOnlyKeys(NEW);
         choose(NEW, NEW, 1);
         assertThat(checkouts.status().failures())
@@ -83,7 +84,7 @@ class BranchCheckoutsTest {
         checkouts.update(
                 (_, _, _, progress) -> {
                     choose(NEW, NEW, 0);
-                    progress.accept("working");
+                    progress.accept(Message.plain("working"));
                     throw new AssertionError("the download was not cancelled");
                 },
                 () -> true);

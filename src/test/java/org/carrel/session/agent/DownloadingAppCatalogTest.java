@@ -22,6 +22,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Source;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.root.Directories;
 import org.carrel.support.Await;
@@ -229,7 +230,7 @@ class DownloadingAppCatalogTest {
     }
 
     private static Optional<String> problem(DownloadingAppCatalog appSources, String app) {
-        return appSources.find(new AppId(app)).orElseThrow().problem();
+        return appSources.find(new AppId(app)).orElseThrow().problem().map(Message::text);
     }
 
     private Entry entry(String id, String address) {

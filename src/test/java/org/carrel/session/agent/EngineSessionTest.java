@@ -27,6 +27,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Termination;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.launch.Signal;
@@ -69,7 +70,7 @@ class EngineSessionTest {
         assertThat(state(id).queue()).contains(FakeEngineLauncher.QUEUE);
         restart();
         assertThat(state(id).queue()).contains(FakeEngineLauncher.QUEUE);
-        QueueStatus next = QueueStatus.of("The image is being downloaded.");
+        QueueStatus next = QueueStatus.of(Message.plain("The image is being downloaded."));
         engine.statuses.put(id, new WorkloadStatus.Waiting(next));
         await(agent, _ -> state(id).queue().equals(Optional.of(next)));
         advance(Duration.ofHours(5));
@@ -281,7 +282,7 @@ class EngineSessionTest {
     }
 
     private void terminate(SessionId id, Termination.Cause cause, String detail) {
-        engine.statuses.put(id, new WorkloadStatus.Terminated(new Termination(cause, detail)));
+        engine.statuses.put(id, new WorkloadStatus.Terminated(new Termination(cause, Message.plain(detail))));
     }
 
     private End awaitEnd(SessionId id) throws InterruptedException {

@@ -12,6 +12,7 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.EngineWorkloads;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.LaunchSpec;
@@ -22,7 +23,8 @@ import org.carrel.launch.WorkloadLog;
 
 /// A launcher whose workloads wait until the test runs them on a [FakeMachine].
 final class FakeEngineLauncher implements Launcher, EngineWorkloads {
-    static final QueueStatus QUEUE = new QueueStatus("All machines are busy.", OptionalInt.of(2), Optional.empty());
+    static final QueueStatus QUEUE =
+            new QueueStatus(Message.plain("All machines are busy."), OptionalInt.of(2), Optional.empty());
 
     final Map<SessionId, WorkloadStatus> statuses = new ConcurrentHashMap<>();
     final Set<SessionId> disconnected = ConcurrentHashMap.newKeySet();

@@ -17,6 +17,7 @@ import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.quota.GroupRule;
 import org.carrel.domain.quota.GroupRules;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
@@ -199,6 +200,7 @@ class IdleSessionsTest {
     private static String awaitIdleReason(Agent agent, Session session) throws InterruptedException {
         Ended ended = (Ended) AgentFixture.await(agent, session.id(), "ended").state();
         assertThat(ended.end()).isInstanceOf(End.Idle.class);
-        return ((End.Idle) ended.end()).why();
+        assertThat(ended.end()).isInstanceOf(End.Idle.class);
+        return EndParts.of(ended.end()).text();
     }
 }

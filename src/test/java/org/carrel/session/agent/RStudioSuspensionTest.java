@@ -184,7 +184,8 @@ class RStudioSuspensionTest {
 
         configure(Map.of());
         writeProfile("q(\"no\", 1)");
-        assertThat(bench.startAndAwaitFailure(agent, "ada", "rstudio").cause()).contains("R exited");
+        assertThat(bench.startAndAwaitFailure(agent, "ada", "rstudio").sentence())
+                .contains("R exited");
     }
 
     @Test

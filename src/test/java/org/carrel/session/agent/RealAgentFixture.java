@@ -32,6 +32,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
 import org.carrel.domain.session.SessionState.Ready;
+import org.carrel.domain.text.Message;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.process.StarterProcess;
 import org.carrel.launch.root.Directories;
@@ -105,7 +106,7 @@ final class RealAgentFixture implements AutoCloseable {
                 Audience.EVERYBODY,
                 idle,
                 startTimeout);
-        apps.put(app.id(), new AppCatalog.Entry(app, kind.startProblem(app)));
+        apps.put(app.id(), new AppCatalog.Entry(app, kind.startProblem(app).map(Message::plain)));
         kinds.put(kind.id(), kind);
         return this;
     }

@@ -18,6 +18,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ended;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.build.DirectoryLauncher;
 import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.process.ProcessLauncher;
@@ -70,7 +71,8 @@ class RealFailuresTest {
             assertThat(bench.start(agent, "ada", "desk"))
                     .isEqualTo(
                             new StartResult.Impossible(
-                                    "R is not installed; run apt-get install r-base-core r-cran-shiny, or install your system's R packages"));
+                                    Message.plain(
+                                            "R is not installed; run apt-get install r-base-core r-cran-shiny, or install your system's R packages")));
             assertThat(bench.run).isEmptyDirectory();
         }
     }
@@ -82,7 +84,7 @@ class RealFailuresTest {
                 "desk", new ShinyDriver(false), Optional.of(shinyApp("stop('the data are not there')")), LONG_TIMEOUT);
         try (Agent agent = bench.open()) {
             End.Failed end = bench.startAndAwaitFailure(agent, "ada", "desk");
-            assertThat(end.cause()).isEqualTo("the process exited with status 1 before the app was ready");
+            assertThat(end.sentence()).isEqualTo("the process exited with status 1 before the app was ready");
             assertThat(end.lastLines()).anyMatch(line -> line.contains("the data are not there"));
         }
     }
@@ -99,7 +101,7 @@ class RealFailuresTest {
                 "echo reading all the data; sleep 60; : {socket}");
         try (Agent agent = bench.open()) {
             End.Failed end = bench.startAndAwaitFailure(agent, "ada", "mute");
-            assertThat(end.cause())
+            assertThat(end.sentence())
                     .isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
             assertThat(end.lastLines()).containsExactly("reading all the data");
         }
@@ -150,7 +152,7 @@ class RealFailuresTest {
                 "-c",
                 "sleep 60; : {port}");
         try (Agent agent = bench.open()) {
-            assertThat(bench.startAndAwaitFailure(agent, "ada", "deaf").cause())
+            assertThat(bench.startAndAwaitFailure(agent, "ada", "deaf").sentence())
                     .isEqualTo("the app was not ready within 6 s: the app is not listening for connections");
         }
     }
@@ -163,7 +165,7 @@ class RealFailuresTest {
             bench.app("dies", thief, Optional.empty(), LONG_TIMEOUT, "perl", "-e", bind, "{port}");
             try (Agent agent = bench.open()) {
                 End.Failed end = bench.startAndAwaitFailure(agent, "ada", "dies");
-                assertThat(end.cause()).startsWith("the process exited with status ");
+                assertThat(end.sentence()).startsWith("the process exited with status ");
                 assertThat(end.lastLines()).anyMatch(line -> line.contains("Address already in use"));
             }
         }
@@ -182,7 +184,7 @@ class RealFailuresTest {
                     "echo no port yet; sleep 60; : {port}");
             try (Agent agent = bench.open()) {
                 End.Failed end = bench.startAndAwaitFailure(agent, "ada", "waits");
-                assertThat(end.cause()).contains("port ", " is in use by another process");
+                assertThat(end.sentence()).contains("port ", " is in use by another process");
                 assertThat(end.lastLines()).containsExactly("no port yet");
             }
         }
@@ -201,11 +203,12 @@ class RealFailuresTest {
                 "{socket}");
         try (Agent agent = bench.open()) {
             assertThat(bench.start(agent, "ada", "desk"))
-                    .isEqualTo(new StartResult.Impossible("wrong directory: " + empty
+                    .isEqualTo(new StartResult.Impossible(Message.plain("wrong directory: " + empty
                             + " contains neither app.R, nor ui.R and server.R, nor an R Markdown document"
-                            + " with `runtime: shiny` in its header"));
+                            + " with `runtime: shiny` in its header")));
             bench.clearProblem("lost");
-            assertThat(bench.startAndAwaitFailure(agent, "ada", "lost").cause()).contains(root.resolve("lost") + "");
+            assertThat(bench.startAndAwaitFailure(agent, "ada", "lost").sentence())
+                    .contains(root.resolve("lost") + "");
         }
     }
 
@@ -261,8 +264,8 @@ class RealFailuresTest {
                 disk.fill();
                 assertThat(small.start(agent, "ben", "serve"))
                         .isEqualTo(new StartResult.Impossible(
-                                "the disk of n1 is full: 0 MiB is free and at least 1 MiB is required;"
-                                        + " free up space in " + disk.at().resolve("state/agent")));
+                                Message.plain("the disk of n1 is full: 0 MiB is free and at least 1 MiB is required;"
+                                        + " free up space in " + disk.at().resolve("state/agent"))));
                 assertThat(small.start(agent, "ada", "serve")).isInstanceOf(StartResult.Existing.class);
                 assertThat(ReadinessProbe.requestStatus("GET", RealAgentFixture.endpoint(running), "/", List.of()))
                         .isEqualTo(200);
@@ -334,7 +337,7 @@ class RealFailuresTest {
                     "{socket}");
             try (Agent agent = small.open()) {
                 disk.fill();
-                assertThat(small.startAndAwaitFailure(agent, "ada", "serve").cause())
+                assertThat(small.startAndAwaitFailure(agent, "ada", "serve").sentence())
                         .startsWith("could not write to the disk of n1: ")
                         .endsWith("contact an administrator");
                 assertThat(small.run).isEmptyDirectory();

@@ -223,7 +223,7 @@ class ServiceSupervisorTest {
             assertThat(bench.start(agent, "ada", "site"))
                     .isInstanceOfSatisfying(
                             StartResult.Impossible.class,
-                            no -> assertThat(no.reason()).contains("carrel launch"));
+                            no -> assertThat(no.reason().text()).contains("carrel launch"));
             var key = ServiceKeys.of(new AppId("desk"), new NodeName("n1"));
             assertThat(agent.start(key, new RequestId("r"))).isInstanceOf(StartResult.Impossible.class);
             assertThat(bench.machine.launches).hasValue(0);

@@ -131,7 +131,7 @@ class SessionSharingTest {
             assertThat(agent.share(session.id(), ADA, offer(ShareRole.WORK)))
                     .isInstanceOfSatisfying(
                             SharingAnswer.Refused.class,
-                            no -> assertThat(no.reason()).contains("share: false"));
+                            no -> assertThat(no.reason().text()).contains("share: false"));
             assertThat(agent.share(session.id(), BEN, new SharingChange.Ask(ShareRole.WORK, false)))
                     .as("a request from a lecturer")
                     .isInstanceOf(SharingAnswer.Refused.class);

@@ -311,12 +311,16 @@ class SourceFetcherTest {
 
     private Optional<String> fetch(Path target, String revision, String... prepare) throws Exception {
         Source source = new Source(archive.toString(), revision, List.of(prepare));
-        return sourceFetcher.fetch(APP, source, target, unneeded, progressMessages::add);
+        return sourceFetcher.fetch(APP, source, target, unneeded, it -> progressMessages.add(it.text()));
     }
 
     private Optional<String> fetch(Path repository, Path target, String revision) throws Exception {
         return sourceFetcher.fetch(
-                APP, new Source(repository.toString(), revision, List.of()), target, unneeded, progressMessages::add);
+                APP,
+                new Source(repository.toString(), revision, List.of()),
+                target,
+                unneeded,
+                it -> progressMessages.add(it.text()));
     }
 
     private String digest() throws Exception {

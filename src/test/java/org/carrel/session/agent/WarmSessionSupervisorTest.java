@@ -37,6 +37,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState.Ready;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.session.StartResult;
@@ -280,7 +281,9 @@ class WarmSessionSupervisorTest {
         try (Agent agent = open(AgentContext.Failpoint.NONE)) {
             Set<SessionId> before = awaitWarm(agent, 2);
             bench.apps.computeIfPresent(
-                    APP, (_, entry) -> new AppCatalog.Entry(entry.app(), Optional.of("downloading the app's files")));
+                    APP,
+                    (_, entry) -> new AppCatalog.Entry(
+                            entry.app(), Optional.of(Message.plain("downloading the app's files"))));
             SessionId other = addOtherApp(agent);
             assertThat(ready(agent.current())).containsAll(before).contains(other);
         }

@@ -12,6 +12,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.StartResult;
 import org.carrel.support.Await;
@@ -38,7 +39,7 @@ class SessionAuditorTest {
             SessionId fresh = start("fresh");
             Await.until("the start is noted", () -> recorded.size() == 1);
             agent.ready(fresh);
-            agent.end(fresh, new End.Idle("nobody used it for 2 h"));
+            agent.end(fresh, End.Idle.because(Message.plain("nobody used it for 2 h")));
             Await.until("its end is noted", () -> recorded.size() == 2);
             agent.end(adopted, new End.Stopped("admin"));
             Await.until("the other's end is noted", () -> recorded.size() == 3);

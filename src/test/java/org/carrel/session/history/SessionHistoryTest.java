@@ -24,6 +24,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Owner.Role;
@@ -81,7 +82,7 @@ class SessionHistoryTest {
         SessionId first;
         SessionId second;
         try (SessionHistory history = history()) {
-            first = end("a", new UserId("ada"), new End.Idle("nobody has used it for 2 h"));
+            first = end("a", new UserId("ada"), End.Idle.because(Message.plain("nobody has used it for 2 h")));
             Await.until("it is noted", () -> history.find(ALL).size() == 1);
             now = now.plusSeconds(60);
             second = end("b", new UserId("ben"), new End.Exited(1, List.of("Error: boom")));
@@ -95,6 +96,11 @@ class SessionHistoryTest {
             Session past = history.find(query(Optional.of(new UserId("ben")))).getFirst();
             assertThat(past.state()).isEqualTo(new SessionState.Ended(new End.Exited(1, List.of("Error: boom")), now));
             assertThat(past.chosen()).hasToString("size=large");
+            assertThat(((SessionState.Ended) history.find(ALL).getLast().state())
+                            .end()
+                            .message()
+                            .key())
+                    .isEqualTo("end.because");
         }
     }
 

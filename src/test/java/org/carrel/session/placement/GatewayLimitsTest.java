@@ -184,7 +184,7 @@ class GatewayLimitsTest {
                 PlacementFixture.Node asked = lab.node(node == lab.node(1) ? 2 : 1);
                 if (asked.placements.start(start("u" + node.name, "a", "r" + node.name, false))
                         instanceof StartResult.Full no) {
-                    assertThat(no.shortage())
+                    assertThat(no.shortage().text())
                             .isEqualTo(node.name + ", the server that enforces session limits, is not responding;"
                                     + " try again in a moment");
                     quotaServer = node;

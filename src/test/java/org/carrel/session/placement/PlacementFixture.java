@@ -52,6 +52,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.Homes;
@@ -134,7 +135,8 @@ final class PlacementFixture implements AutoCloseable {
 
         private synchronized NodeAnswer decide(PlacementCall call) {
             return switch (call) {
-                case PlacementCall.Query(var ask, var selection) -> ((NodeAnswer.Report) on(ask)).withProblem(problem);
+                case PlacementCall.Query(var ask, var selection) ->
+                    ((NodeAnswer.Report) on(ask)).withProblem(problem.map(Message::plain));
                 case PlacementCall.Reserve reserve -> on(reserve.event(APP, freshId(), Optional.empty()));
                 case PlacementCall.Withdraw(var withdraw) -> on(withdraw);
                 case PlacementCall.ForKeyLock other -> throw new AssertionError(other);

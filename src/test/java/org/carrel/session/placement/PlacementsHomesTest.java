@@ -19,6 +19,7 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.service.HomeRegistry;
 import org.carrel.feature.homes.service.LocalHomes;
@@ -89,7 +90,8 @@ class PlacementsHomesTest {
                     .isInstanceOfSatisfying(
                             StartResult.Waiting.class,
                             waiting -> assertThat(waiting.reason())
-                                    .isEqualTo(new PlacementStage.HomeUnavailable(home, "is being drained")));
+                                    .isEqualTo(new PlacementStage.HomeUnavailable(
+                                            home, Message.plain("is being drained"))));
             // Other users are not affected.
             assertThat(session(other.placements.start(immediateRequest("ben", "t4")))
                             .node())
@@ -132,7 +134,7 @@ class PlacementsHomesTest {
             assertThat(lab.node(2).placements.start(immediateRequest("ada", "t1")))
                     .isInstanceOfSatisfying(
                             StartResult.Impossible.class,
-                            no -> assertThat(no.reason()).contains("the home directory of ada is on n2"));
+                            no -> assertThat(no.reason().text()).contains("the home directory of ada is on n2"));
             assertThat(lab.live()).isEmpty();
         }
     }

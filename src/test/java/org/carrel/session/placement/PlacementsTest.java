@@ -117,7 +117,7 @@ class PlacementsTest {
             assertThat(lab.node(1).placements.start(immediateRequest("ada", "r")))
                     .isInstanceOfSatisfying(
                             StartResult.Impossible.class,
-                            why -> assertThat(why.reason()).contains("a node with the gateway role"));
+                            why -> assertThat(why.reason().text()).contains("a node with the gateway role"));
             assertThat(lab.live()).isEmpty();
             lab.node(1).gateway = true;
             assertStarted(lab.node(1).placements.start(immediateRequest("ada", "r")));
@@ -170,7 +170,7 @@ class PlacementsTest {
             lab.gossip();
             StartResult answer = lab.node(2).placements.start(immediateRequest("ben", "b"));
             assertThat(answer).isInstanceOf(StartResult.Full.class);
-            assertThat(((StartResult.Full) answer).shortage()).contains("n1 has all 1 session slots in use");
+            assertThat(((StartResult.Full) answer).shortage().text()).contains("n1 has all 1 session slots in use");
             lab.node(1).end(first.id());
             Await.until("it is over", () -> lab.node(2).placements.size() == 0);
             assertThat(lab.live()).isEmpty();
@@ -249,7 +249,7 @@ class PlacementsTest {
                     .isEqualTo(new PlacementStage.HolderUnresponsive(List.of(new NodeName("n2"))));
             assertThat(lab.node(1).live()).isEmpty();
             StartResult.Full refused = (StartResult.Full) lab.node(1).placements.start(immediateRequest("ada", "c"));
-            assertThat(refused.shortage()).contains("n2 may be running this session");
+            assertThat(refused.shortage().text()).contains("n2 may be running this session");
             SessionRequest elsewhere = new SessionRequest(key("ada"), new RequestId("b"), Optional.empty(), true, true);
             assertThat(assertStarted(lab.node(1).placements.start(elsewhere))
                             .node()
@@ -324,7 +324,7 @@ class PlacementsTest {
                     .start(new SessionRequest(
                             key("cleo"), new RequestId("c"), Optional.of(new NodeName("n9")), false, false));
             assertThat(nowhere).isInstanceOf(StartResult.Impossible.class);
-            assertThat(((StartResult.Impossible) nowhere).reason()).contains("is not the selected server");
+            assertThat(((StartResult.Impossible) nowhere).reason().text()).contains("is not the selected server");
         }
     }
 
@@ -337,7 +337,7 @@ class PlacementsTest {
             lab.node(2).problem = Optional.of("the disk of n2 is full; make room");
             StartResult answer = lab.node(1).placements.start(waitingRequest("ben", "b"));
             assertThat(answer).isInstanceOf(StartResult.Impossible.class);
-            assertThat(((StartResult.Impossible) answer).reason()).endsWith("is full; make room");
+            assertThat(((StartResult.Impossible) answer).reason().text()).endsWith("is full; make room");
         }
     }
 
@@ -422,7 +422,8 @@ class PlacementsTest {
         try (PlacementFixture lab = new PlacementFixture(10, 10, 10)) {
             lab.apps = List.of(PlacementFixture.APP.withNeeds(Map.of("gpu", "yes")));
             StartResult nowhere = lab.node(1).placements.start(immediateRequest("ada", "a"));
-            assertThat(((StartResult.Impossible) nowhere).reason()).contains("n1 does not have the label gpu=yes");
+            assertThat(((StartResult.Impossible) nowhere).reason().text())
+                    .contains("n1 does not have the label gpu=yes");
             lab.node(3).labels = Map.of("gpu", "yes");
             lab.gossip();
             assertThat(assertStarted(lab.node(1).placements.start(immediateRequest("ada", "b")))

@@ -10,6 +10,7 @@ import java.util.List;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +48,8 @@ class ExpectedRefusalsTest {
     void non_browser_clients_get_410_for_an_ended_session_and_503_at_capacity() {
         ada.signIn("ada");
         String wait = header(ada.send(nonBrowserRequest("/app/faithful")), "Location");
-        fixture.agent.end(new SessionId(wait.substring("/wait/".length())), new End.Failed("it broke", List.of()));
+        fixture.agent.end(
+                new SessionId(wait.substring("/wait/".length())), new End.Failed(Message.plain("it broke"), List.of()));
         assertThat(ada.send(nonBrowserRequest(wait)).status()).isEqualTo(410);
         for (String name : List.of("a", "b", "c")) ada.send(nonBrowserRequest("/app/faithful/" + name));
         assertThat(ada.send(nonBrowserRequest("/app/faithful")).status()).isEqualTo(503);

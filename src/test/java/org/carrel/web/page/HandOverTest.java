@@ -28,6 +28,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.text.Message;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.support.FakeAgent;
@@ -243,7 +244,7 @@ class HandOverTest {
     @Test
     void the_url_of_a_session_in_the_history_offers_to_restart_its_app() {
         SessionId old = new SessionId("o".repeat(16));
-        End idle = new End.Idle("nobody has used it for 2 h");
+        End idle = End.Idle.because(Message.plain("nobody has used it for 2 h"));
         fixture.pastSessions.add(new Session(
                 old,
                 session.key(),
@@ -280,7 +281,7 @@ class HandOverTest {
                 session.demand(),
                 session.node(),
                 session.since(),
-                new SessionState.Ended(new End.Idle("nobody has used it for 2 h"), session.since()),
+                new SessionState.Ended(End.Idle.because(Message.plain("nobody has used it for 2 h")), session.since()),
                 Sharing.NONE,
                 Selection.parse("colour=red,size=large"),
                 List.of()));

@@ -35,6 +35,7 @@ import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.access.Admission.Verdict;
@@ -504,7 +505,8 @@ class StartPagesTest {
     void a_failed_start_shows_the_cause_and_the_last_log_lines() {
         ada.send(TestRequest.get("/app/faithful").navigation());
         fixture.agent.end(
-                onlySession().id(), new End.Failed("it ended with status 1", List.of("Error in <library(x)>")));
+                onlySession().id(),
+                new End.Failed(Message.plain("it ended with status 1"), List.of("Error in <library(x)>")));
         Answer.Whole answer = ada.visit("/wait/" + onlySession().id());
         assertThat(answer.status()).isEqualTo(200);
         assertThat(text(answer))
@@ -516,7 +518,8 @@ class StartPagesTest {
     @Test
     void only_the_owners_of_a_published_app_see_its_last_log_lines() {
         ada.send(TestRequest.get("/app/faithful").navigation());
-        fixture.agent.end(onlySession().id(), new End.Failed("it ended with status 1", List.of("KEY=sesame")));
+        fixture.agent.end(
+                onlySession().id(), new End.Failed(Message.plain("it ended with status 1"), List.of("KEY=sesame")));
         fixture.agent.published.put(onlySession().app(), new LogReaders(Set.of(new UserId("ben"))));
         assertThat(text(ada.visit("/wait/" + onlySession().id())))
                 .contains("\"appOwners\":[\"ben\"]")

@@ -20,6 +20,7 @@ import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.support.FakeAgent;
@@ -234,7 +235,7 @@ class ToolbarPagesTest {
         Answer.Whole page = (Answer.Whole) fixture.pages.proxyError(
                 at("GET", "/").as("ada").navigation(),
                 place,
-                new ProxyFailure.ConnectionClosed("It closed the connection."));
+                new ProxyFailure.ConnectionClosed(Message.plain("It closed the connection.")));
         assertThat(page.status()).isEqualTo(502);
         assertThat(header(page, "Retry-After")).isEqualTo("2");
         assertThat(text(page))
@@ -246,7 +247,9 @@ class ToolbarPagesTest {
     void an_invalid_response_from_the_app_is_reported_with_details() throws InterruptedException {
         Destination.InSession place = new Destination.InSession(session.id(), "", true);
         Answer.Whole page = (Answer.Whole) fixture.pages.proxyError(
-                at("GET", "/").as("ada").navigation(), place, new ProxyFailure.InvalidResponse("It sent nothing."));
+                at("GET", "/").as("ada").navigation(),
+                place,
+                new ProxyFailure.InvalidResponse(Message.plain("It sent nothing.")));
         assertThat(page.status()).isEqualTo(502);
         assertThat(text(page)).contains("\"kind\":\"unsound\"", "The app sent an invalid response", "It sent nothing.");
     }

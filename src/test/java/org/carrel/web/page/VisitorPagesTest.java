@@ -19,6 +19,7 @@ import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.route.Destination;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 import org.carrel.session.Progress;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.support.FakeAgent;
@@ -194,7 +195,7 @@ class VisitorPagesTest {
                 .contains("You are number 1 in line")
                 .contains("This page will continue automatically")
                 .contains("content=\"2;url=/app/show?carrel-enter\"");
-        fixture.agent.end(sessions().getFirst().id(), new End.Idle("its visitor has left"));
+        fixture.agent.end(sessions().getFirst().id(), End.Idle.because(Message.plain("its visitor has left")));
         assertThat(text(third.visit("/app/show?carrel-enter"))).contains("Waiting in the queue");
     }
 
@@ -237,11 +238,12 @@ class VisitorPagesTest {
         somebody.visit("/app/show");
         Session session = onlySession();
         String address = "http://" + session.id() + ".localhost:8080/";
-        fixture.agent.end(session.id(), new End.Idle("its visitor has left"));
+        fixture.agent.end(session.id(), End.Idle.because(Message.plain("its visitor has left")));
         assertThat(text(somebody.visit(address)))
                 .contains("None of its data was kept")
                 .contains("href=\"http://localhost:8080/app/show\"");
-        fixture.agent.end(session.id(), new End.Failed("/srv/secret is missing", List.of("at /srv/secret")));
+        fixture.agent.end(
+                session.id(), new End.Failed(Message.plain("/srv/secret is missing"), List.of("at /srv/secret")));
         assertThat(text(somebody.visit(address)))
                 .contains("The app stopped unexpectedly")
                 .doesNotContain("secret");
@@ -257,7 +259,7 @@ class VisitorPagesTest {
                         .at("http", onlySession().id() + ".localhost:8080")
                         .navigation(),
                 place,
-                new ProxyFailure.ConnectionClosed("It closed the connection."));
+                new ProxyFailure.ConnectionClosed(Message.plain("It closed the connection.")));
         assertThat(page.status()).isEqualTo(503);
         assertThat(text(page)).contains("<meta http-equiv=\"refresh\" content=\"2");
     }

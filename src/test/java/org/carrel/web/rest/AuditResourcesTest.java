@@ -30,7 +30,7 @@ class AuditResourcesTest {
     }
 
     private static AuditLine line(String time, String what, String who) {
-        return new AuditLine(new AuditLine.Mark(Instant.parse(time), -1), what, who, "ok", Map.of());
+        return new AuditLine(new AuditLine.Mark(Instant.parse(time), -1), what, who, "ok", Map.of(), null);
     }
 
     private Answer.Whole ask(String query) throws Exception {

@@ -23,6 +23,7 @@ import org.carrel.base.json.Json;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -60,7 +61,7 @@ class EventsTest {
     void a_failed_start_reports_the_cause_and_the_last_log_lines() throws Exception {
         SessionId id = id(fixture.start("ada", "faithful"));
         try (Feed<Event> events = follow(ApiProtocol.SESSIONS + "/" + id + "/events", "ada")) {
-            fixture.agent.end(id, new End.Failed("it crashed", List.of("Error: boom")));
+            fixture.agent.end(id, new End.Failed(Message.plain("it crashed"), List.of("Error: boom")));
             next(events, "session");
             next(events, "progress");
             JsonNode failed = next(events, "progress");

@@ -17,6 +17,7 @@ import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Variables;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /// secret.
 class PublishedLogsTest {
     private static final String SECRET = "KEY=sesame";
-    private static final End FAILURE = new End.Failed("it broke", List.of(SECRET));
+    private static final End FAILURE = new End.Failed(Message.plain("it broke"), List.of(SECRET));
 
     private final RestApiFixture fixture = new RestApiFixture();
     private SessionId id;

@@ -59,6 +59,7 @@ import org.carrel.domain.session.HistoryQuery;
 import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
@@ -143,7 +144,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     final Map<String, List<AuditLine>> auditLogs = new ConcurrentHashMap<>(Map.of(
             "n1",
             List.of(new AuditLine(
-                    new AuditLine.Mark(FakeAgent.NOW, 0), "sign-in", "", "wrong", Map.of("from", "192.0.2.7")))));
+                    new AuditLine.Mark(FakeAgent.NOW, 0), "sign-in", "", "wrong", Map.of("from", "192.0.2.7"), null))));
 
     private final Map<String, TokenInfo> tokens = new LinkedHashMap<>();
     private final Map<String, Principal> bearers = new LinkedHashMap<>();
@@ -529,9 +530,9 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
     }
 
     @Override
-    public Optional<String> rejectionReason(Request request) {
+    public Optional<Message> rejectionReason(Request request) {
         if (request.head().header(ApiProtocol.CSRF_HEADER).equals(Optional.of(CSRF))) return Optional.empty();
-        return Optional.of("the token is missing");
+        return Optional.of(Message.plain("the token is missing"));
     }
 
     @Override

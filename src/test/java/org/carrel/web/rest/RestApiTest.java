@@ -44,6 +44,7 @@ import org.carrel.domain.placement.PlacementStage;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
@@ -676,7 +677,7 @@ class RestApiTest {
     @Test
     void a_failed_session_reports_the_cause_and_the_last_log_lines() throws Exception {
         SessionId id = id(fixture.start("ada", "faithful"));
-        fixture.agent.end(id, new End.Failed("not ready in 60 s", List.of("Error in library(x)")));
+        fixture.agent.end(id, new End.Failed(Message.plain("not ready in 60 s"), List.of("Error in library(x)")));
         JsonNode session = body(
                 fixture.send(TestRequest.get(ApiProtocol.SESSIONS + "/" + id).as("ada")));
         assertThat(session.get("state").asText()).isEqualTo("ended");
@@ -687,7 +688,8 @@ class RestApiTest {
     @Test
     void the_history_has_only_the_callers_sessions_unless_an_administrator_requests_all() throws Exception {
         fixture.agent.end(id(fixture.start("ada", "faithful")), new End.Stopped("ada"));
-        fixture.agent.end(id(fixture.start("ben", "faithful")), new End.Idle("nobody has used it for 2 h"));
+        fixture.agent.end(
+                id(fixture.start("ben", "faithful")), End.Idle.because(Message.plain("nobody has used it for 2 h")));
         fixture.start("ada", "faithful");
         JsonNode own = body(fixture.send(TestRequest.get(ApiProtocol.HISTORY).as("ada")));
         assertThat(own.get("items")).hasSize(1);

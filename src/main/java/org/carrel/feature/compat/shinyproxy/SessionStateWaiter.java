@@ -15,6 +15,7 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.compat.shinyproxy.InProcessApiClient.Refused;
 
@@ -53,7 +54,7 @@ final class SessionStateWaiter {
     private static Refused tooMany() {
         String message = "you already have " + MAX_WAITING_PER_USER
                 + " requests waiting for a session; try again when one of these requests has finished";
-        Problem problem = new Problem("about:blank", "Too Many Requests", 429, message, null);
+        Problem problem = new Problem("about:blank", "Too Many Requests", 429, Message.plain(message), null);
         return new Refused(Answer.json(429, Json.bytes(problem)).with("Retry-After", "5"));
     }
 

@@ -17,6 +17,7 @@ import org.carrel.domain.session.PageError;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.model.Course;
@@ -37,7 +38,8 @@ public record ClassView(Rosters rosters, UserService users, Views views, PageErr
             String app,
             String state,
             Instant lastActivity,
-            @Nullable String error) {}
+            @Nullable String error,
+            @Nullable Message errorMessage) {}
 
     List<MemberInfo> members(Course course) {
         View view = views.current();
@@ -77,12 +79,18 @@ public record ClassView(Rosters rosters, UserService users, Views views, PageErr
                         ? "unreachable"
                         : session.state().word();
         Instant lastActivity = view.sample(session.id()).map(Sample::lastInput).orElse(session.since());
-        Optional<String> error = pageErrors.of(session.id()).map(PageError::message);
+        Optional<Message> error =
+                pageErrors.of(session.id()).map(PageError::message).map(Message::plain);
         if (session.state() instanceof SessionState.Ended(var end, var at)) {
             lastActivity = at;
-            if (end.isFault()) error = Optional.of(end.sentence());
+            if (end.isFault()) error = Optional.of(end.message());
         }
         return new StudentSessionInfo(
-                session.id().value(), session.app().value(), state, lastActivity, error.orElse(null));
+                session.id().value(),
+                session.app().value(),
+                state,
+                lastActivity,
+                error.map(Message::text).orElse(null),
+                error.map(Message::toField).orElse(null));
     }
 }

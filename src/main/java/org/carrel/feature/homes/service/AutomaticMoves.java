@@ -27,7 +27,7 @@ public record AutomaticMoves(LocalHomes homes, HomeService service, StoredCopies
         if (copies.all().stream().anyMatch(copy -> copy.user().equals(owner) && mustBeReturned(copy)))
             return "the files of an older copy on " + homes.me() + " must be added first";
         return service.fetch(owner, true) instanceof HomeService.Answer.Refused<HomeService.Move>(var reason)
-                ? reason
+                ? reason.text()
                 : COPYING;
     }
 

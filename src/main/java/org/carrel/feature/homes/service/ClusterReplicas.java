@@ -12,6 +12,7 @@ import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.Failovers;
 import org.carrel.feature.homes.api.ReplicaLocator;
@@ -78,11 +79,17 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
         if (some.isEmpty()
                 && views.current().others().isEmpty()
                 && listing.silent().isEmpty())
-            return new Answer.Refused<>("no other server has a replica of the home directory of " + user
-                    + "; on a single server, restore its files from a snapshot or a backup");
+            return new Answer.Refused<>(Message.of(
+                    "home.single-server",
+                    "no other server has a replica of the home directory of {user}; on a single"
+                            + " server, restore its files from a snapshot or a backup",
+                    user));
         if (some.isEmpty())
-            return new Answer.Refused<>("no reachable server has a replica of the home directory of " + user
-                    + "; to create an empty home directory, run: carrel home move " + user + " NODE --without-files");
+            return new Answer.Refused<>(Message.of(
+                    "home.no-reachable-replica",
+                    "no reachable server has a replica of the home directory of {user}; to create"
+                            + " an empty home directory, run: carrel home move {user} NODE --without-files",
+                    user));
         LocatedReplica newest = some.getFirst();
         try {
             return switch (nodes.at(newest.node()).api(ReplicaService.class).restore(user)) {
@@ -91,8 +98,11 @@ public record ClusterReplicas(Views views, Nodes nodes, boolean isEnabled)
                 case Answer.Refused<ReplicaService.Replica>(var reason) -> new Answer.Refused<>(reason);
             };
         } catch (IOException failed) {
-            return new Answer.Refused<>(
-                    "the replica on " + newest.node() + " is currently unavailable: " + failed.getMessage());
+            return new Answer.Refused<>(Message.of(
+                    "home.replica-unavailable",
+                    "the replica on {node} is currently unavailable: {detail}",
+                    newest.node(),
+                    failed.getMessage()));
         }
     }
 

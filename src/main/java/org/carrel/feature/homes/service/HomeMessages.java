@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeService.Answer;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ public final class HomeMessages {
         public static Opened of(Answer<String> answer) {
             return switch (answer) {
                 case Answer.Done<String>(var parcel) -> new Opened(parcel, null);
-                case Answer.Refused<String>(var why) -> new Opened(null, why);
+                case Answer.Refused<String>(var why) -> new Opened(null, why.text());
             };
         }
     }
@@ -86,15 +87,18 @@ public final class HomeMessages {
     }
 
     /// @param refused the reason why no move was started, or null
-    public record MaybeMove(@Nullable Move move, @Nullable String refused) {
+    public record MaybeMove(
+            @Nullable Move move,
+            @Nullable String refused,
+            @Nullable Message refusedMessage) {
         public static MaybeMove of(Optional<HomeService.Move> move) {
-            return new MaybeMove(move.map(Move::of).orElse(null), null);
+            return new MaybeMove(move.map(Move::of).orElse(null), null, null);
         }
 
         public static MaybeMove of(Answer<HomeService.Move> answer) {
             return switch (answer) {
-                case Answer.Done<HomeService.Move>(var move) -> new MaybeMove(Move.of(move), null);
-                case Answer.Refused<HomeService.Move>(var why) -> new MaybeMove(null, why);
+                case Answer.Done<HomeService.Move>(var move) -> new MaybeMove(Move.of(move), null, null);
+                case Answer.Refused<HomeService.Move>(var why) -> new MaybeMove(null, why.text(), why.toField());
             };
         }
 

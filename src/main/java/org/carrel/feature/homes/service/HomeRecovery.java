@@ -19,6 +19,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations.Entry;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.model.HomeCheck;
 import org.carrel.feature.homes.model.HomeCheck.Verdict;
@@ -125,13 +126,14 @@ final class HomeRecovery {
     }
 
     private Optional<Problem> recover(Owner user, NodeName holder, Instant now) throws InterruptedException {
-        if (!homes.close(user, beingRecovered(user))) return Optional.empty();
+        if (!homes.close(user, Message.plain(beingRecovered(user)))) return Optional.empty();
         try {
             if (homes.inUse(views.current()).contains(user)) return Optional.empty();
             Answer<Replica> answer = holder.equals(homes.me())
                     ? localReplicas.promote(user)
                     : nodes.at(holder).api(ReplicaService.class).recover(user, me);
-            if (answer instanceof Answer.Refused<Replica>(var reason)) return Optional.of(failed(holder, reason));
+            if (answer instanceof Answer.Refused<Replica>(var reason))
+                return Optional.of(failed(holder, reason.text()));
             log.warn("recovered a missing or outdated home directory from its replica user={} node={}", user, holder);
             newHomes.add(holder);
             recoveredAt.put(user, now);

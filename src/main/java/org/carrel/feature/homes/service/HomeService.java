@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 
 /// One node's operations for locating and moving home directories, called locally or over a peer connection. Every
@@ -67,10 +68,14 @@ public interface HomeService {
         record Done<T>(T value) implements Answer<T> {}
 
         /// @param reason the reason for the refusal, including what to do
-        record Refused<T>(String reason) implements Answer<T> {}
+        record Refused<T>(Message reason) implements Answer<T> {
+            public Refused(String reason) {
+                this(Message.plain(reason));
+            }
+        }
 
         /// Returns the value, or throws the exception that is created from the reason for the refusal.
-        default <E extends Exception> T orElseThrow(Function<String, E> failure) throws E {
+        default <E extends Exception> T orElseThrow(Function<Message, E> failure) throws E {
             return switch (this) {
                 case Done<T>(var value) -> value;
                 case Refused<T>(var reason) -> throw failure.apply(reason);

@@ -30,6 +30,7 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.storage.HomeFiles;
@@ -109,7 +110,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
                     + ", which is not responding; try again later, or use --without-files");
         if (registry.isHere(user)
                 && (withFiles || copies.find(user, StoredCopy.Kind.HOME).exists()))
-            return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
+            return new Answer.Refused<>(homes.alreadyHere(user));
         if (isLeaving(user))
             return new Answer.Refused<>("the previous move of " + user + " is still making a replica on " + homes.me()
                     + "; try again later");
@@ -176,7 +177,7 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
     }
 
     private void copy(Move move, HomeService source, AtomicLong bytes) throws IOException, InterruptedException {
-        String archiveId = source.open(move.user(), homes.me()).orElseThrow(IOException::new);
+        String archiveId = source.open(move.user(), homes.me()).orElseThrow(reason -> new IOException(reason.text()));
         Loop progress = Loop.every(
                         "home-progress", PROGRESS_INTERVAL, () -> updateMove(move, Move.State.COPYING, bytes.get(), ""))
                 .start();
@@ -248,8 +249,12 @@ public final class LocalHomeService implements HomeService, AutoCloseable {
                     + "; run carrel home to see where it is");
         Optional<String> doubt = reasonNotToSend(user);
         if (doubt.isPresent()) return new Answer.Refused<>(doubt.get());
-        String reason = "the home directory of " + user + " is being moved to " + to
-                + "; start the session again when the move has finished";
+        Message reason = Message.of(
+                "home.moving",
+                "the home directory of {user} is being moved to {node}; start the session"
+                        + " again when the move has finished",
+                user,
+                to);
         if (!homes.close(user, reason))
             return new Answer.Refused<>("the home directory of " + user + " is already being moved");
         List<String> inUse = sessionsUsingHome(user);

@@ -22,6 +22,7 @@ import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.HomeLocations.Entry;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.AttachedHomes;
@@ -41,7 +42,7 @@ public final class LocalHomes implements Homes, HomeGuard {
     private final Function<SessionKey, Optional<Owner>> homeOwner;
     private final HomeGate gate;
     /// The home directories that are temporarily closed to new sessions, each with the reason.
-    private final Map<Owner, String> closed = new ConcurrentHashMap<>();
+    private final Map<Owner, Message> closed = new ConcurrentHashMap<>();
     /// A thread takes the read lock to reserve a session. `close` takes the write lock to wait for those threads.
     private final ReentrantReadWriteLock startLock = new ReentrantReadWriteLock();
     private final Set<Owner> arriving = ConcurrentHashMap.newKeySet();
@@ -85,17 +86,21 @@ public final class LocalHomes implements Homes, HomeGuard {
     }
 
     @Override
-    public Optional<String> homeProblem(SessionKey key) {
+    public Optional<Message> homeProblem(SessionKey key) {
         return homeOwner.apply(key).flatMap(this::homeProblem);
     }
 
-    private Optional<String> homeProblem(Owner user) {
+    private Optional<Message> homeProblem(Owner user) {
         return Optional.ofNullable(closed.get(user))
                 .or(() -> registry.of(user)
                         .filter(home -> !home.equals(me()))
-                        .map(home -> "the home directory of " + user + " is on " + home
-                                + "; start the session again to run it on that server"))
-                .or(() -> gate.problem(user));
+                        .map(home -> Message.of(
+                                "home.elsewhere",
+                                "the home directory of {user} is on {node}; start the session again to run it"
+                                        + " on that server",
+                                user,
+                                home)))
+                .or(() -> gate.problem(user).map(Message::plain));
     }
 
     @Override
@@ -119,8 +124,8 @@ public final class LocalHomes implements Homes, HomeGuard {
         startLock.readLock().lockInterruptibly();
         try {
             if (isChanging(user)) throw new IOException("the home directory of " + user + " is being moved");
-            Optional<String> problem = homeProblem(user);
-            if (problem.isPresent()) throw new IOException(problem.get());
+            Optional<Message> problem = homeProblem(user);
+            if (problem.isPresent()) throw new IOException(problem.get().text());
             if (!isChange) return () -> {};
             claimIfAbsent(user);
             writers.add(user);
@@ -217,7 +222,7 @@ public final class LocalHomes implements Homes, HomeGuard {
     /// the cluster view afterward shows all sessions that use the directory.
     /// @param reason the message for the user, including what to do next
     /// @return false if the directory is already closed to new sessions
-    boolean close(Owner user, String reason) throws InterruptedException {
+    boolean close(Owner user, Message reason) throws InterruptedException {
         if (closed.putIfAbsent(user, reason) != null) return false;
         startLock.writeLock().lockInterruptibly();
         startLock.writeLock().unlock();
@@ -241,6 +246,10 @@ public final class LocalHomes implements Homes, HomeGuard {
 
     void reopen(Owner user) {
         closed.remove(user);
+    }
+
+    Message alreadyHere(Owner user) {
+        return Message.of("home.already-here", "the home directory of {user} is already on {node}", user, me());
     }
 
     /// Returns whether the user's home directory is being moved or recovered. Meanwhile, the recorded location may

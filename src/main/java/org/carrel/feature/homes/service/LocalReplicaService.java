@@ -26,6 +26,7 @@ import org.carrel.domain.home.HomeLabel.Transfer;
 import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.model.ReplicaLimits;
@@ -272,13 +273,16 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     @Override
     public Answer<Replica> restore(Owner user) throws IOException, InterruptedException {
         Optional<NodeName> home = registry.of(user);
-        if (registry.isHere(user))
-            return new Answer.Refused<>("the home directory of " + user + " is already on " + homes.me());
+        if (registry.isHere(user)) return new Answer.Refused<>(homes.alreadyHere(user));
         if (home.map(views.current().others()::get)
                 .filter(other -> other.state() != OtherNode.State.UNREACHABLE)
                 .isPresent())
-            return new Answer.Refused<>("the home directory of " + user + " is on " + home.orElseThrow()
-                    + ", which is reachable; to move the home directory, use `carrel home move`");
+            return new Answer.Refused<>(Message.of(
+                    "home.reachable",
+                    "the home directory of {user} is on {node}, which is reachable; to move the"
+                            + " home directory, use `carrel home move`",
+                    user,
+                    home.orElseThrow()));
         return promote(user);
     }
 
@@ -293,12 +297,14 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
     /// Makes the replica the user's home.
     Answer<Replica> promote(Owner user) throws IOException, InterruptedException {
         if (!restoring.add(user))
-            return new Answer.Refused<>("the home directory is being restored from its replica; try again in a minute");
+            return new Answer.Refused<>(Message.of(
+                    "home.restoring", "the home directory is being restored from its replica; try again in a minute"));
         try {
             // A transfer from a node that has just failed would hold the lock until it is abandoned.
             for (IncomingReplica one : transfers.values()) if (one.user().equals(user)) one.cancel(CANCEL_TIMEOUT);
             if (!stored.tryLock(user))
-                return new Answer.Refused<>("the replica is being updated; try again in a minute");
+                return new Answer.Refused<>(
+                        Message.of("home.replica-updating", "the replica is being updated; try again in a minute"));
             try {
                 return promoteLocked(user);
             } finally {
@@ -313,7 +319,8 @@ public final class LocalReplicaService implements ReplicaService, AutoCloseable 
         stored.refresh(user);
         Optional<Replica> replica = stored.of(user);
         if (replica.isEmpty())
-            return new Answer.Refused<>("the home directory of " + user + " has no replica on " + homes.me());
+            return new Answer.Refused<>(Message.of(
+                    "home.no-replica", "the home directory of {user} has no replica on {node}", user, homes.me()));
         homes.replaceDirectory(user, copies, () -> files.restore(user));
         list.recordPromotion(replica.get());
         log.info(

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.peer.rpc.NodeMessages;
 import org.carrel.peer.rpc.RemoteNode;
@@ -30,7 +31,8 @@ public record RemoteHomes(RemoteNode node) implements HomeService {
                 PIECE_TIMEOUT,
                 answer -> answer.present()
                         .<Answer<Move>>map(Answer.Done::new)
-                        .orElseGet(() -> new Answer.Refused<>(reasonOrDefault(answer.refused()))));
+                        .orElseGet(() -> new Answer.Refused<>(
+                                Message.read(reasonOrDefault(answer.refused()), answer.refusedMessage()))));
     }
 
     @Override

@@ -143,7 +143,7 @@ public final class ReplicaMessages {
         public static Receiving of(Answer<String> answer) {
             return switch (answer) {
                 case Answer.Done<String>(var transfer) -> new Receiving(transfer, null);
-                case Answer.Refused<String>(var reason) -> new Receiving(null, reason);
+                case Answer.Refused<String>(var reason) -> new Receiving(null, reason.text());
             };
         }
     }
@@ -174,17 +174,20 @@ public final class ReplicaMessages {
 
     /// @param refused the reason why the home was not restored, or null on success
     public record Restored(
-            @Nullable Replica replica, @Nullable String refused) {
+            @Nullable Replica replica,
+            @Nullable String refused,
+            @Nullable Message refusedMessage) {
         public static Restored of(Answer<ReplicaService.Replica> answer) {
             return switch (answer) {
-                case Answer.Done<ReplicaService.Replica>(var replica) -> new Restored(Replica.of(replica), null);
-                case Answer.Refused<ReplicaService.Replica>(var reason) -> new Restored(null, reason);
+                case Answer.Done<ReplicaService.Replica>(var replica) -> new Restored(Replica.of(replica), null, null);
+                case Answer.Refused<ReplicaService.Replica>(var reason) ->
+                    new Restored(null, reason.text(), reason.toField());
             };
         }
 
         Answer<ReplicaService.Replica> answer() {
             return replica == null
-                    ? new Answer.Refused<>(RemoteHomes.reasonOrDefault(refused))
+                    ? new Answer.Refused<>(Message.read(RemoteHomes.reasonOrDefault(refused), refusedMessage))
                     : new Answer.Done<>(replica.replica());
         }
     }

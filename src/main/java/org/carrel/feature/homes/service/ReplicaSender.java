@@ -32,7 +32,7 @@ record ReplicaSender(ReplicaFiles files, NodeId me) {
     }
 
     private void transfer(StoredCopy copy, Offer offer, ReplicaService to) throws IOException, InterruptedException {
-        String transfer = to.receive(offer, me).orElseThrow(IOException::new);
+        String transfer = to.receive(offer, me).orElseThrow(reason -> new IOException(reason.text()));
         BytePipe outgoing = new BytePipe();
         BytePipe incoming = new BytePipe();
         Thread server = Threads.start("replica-serve", () -> serve(copy, offer.user(), incoming, outgoing));

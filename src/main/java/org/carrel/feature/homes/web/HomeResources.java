@@ -21,6 +21,7 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.service.HomeService;
@@ -180,7 +181,8 @@ public final class HomeResources {
     }
 
     private static Entry auditEntry(ApiCall apiCall, EventType type, Owner user, HomeService.Answer<?> answer) {
-        String outcome = answer instanceof HomeService.Answer.Refused<?>(var reason) ? reason : Entry.OK;
+        Message outcome =
+                answer instanceof HomeService.Answer.Refused<?>(var reason) ? reason : Message.plain(Entry.OK);
         return Entry.of(type, apiCall.caller().user(), outcome).with("owner", user);
     }
 

@@ -21,6 +21,7 @@ import org.carrel.base.http.Routes;
 import org.carrel.base.http.Routes.Row;
 import org.carrel.base.json.Json;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineDetails;
@@ -170,7 +171,7 @@ public final class ArenaPoolApi implements RoutedHandler {
         Optional<String> machine = wanted instanceof Wanted.Given given
                 ? given.place().machine().map(MachineDetails::id)
                 : Optional.empty();
-        String outcome = wanted instanceof Wanted.Waiting waiting ? waiting.why() : Entry.OK;
+        Message outcome = wanted instanceof Wanted.Waiting waiting ? waiting.message() : Message.plain(Entry.OK);
         log.info(
                 "machine requested pool={} user={} machine={} outcome=\"{}\"",
                 pool,

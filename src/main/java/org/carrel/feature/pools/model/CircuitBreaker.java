@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.DurationFormat;
+import org.carrel.domain.text.Message;
 
 /// Slows down launches after machines terminate without ever becoming ready. Such machines waste money, and usually
 /// indicate a broken image. The delay grows with each failure. After five consecutive failures, machines are launched
@@ -57,16 +58,23 @@ record CircuitBreaker(int failures, Instant last) {
 
     /// Returns the reason why launches are paused, if they are.
     /// @param starting the number of machines that are not ready yet
-    Optional<String> pauseReason(int starting, Instant now) {
-        String failed = failures == 1
-                ? "the last machine never got ready"
-                : "the last " + failures + " machines never got ready";
+    Optional<Message> pauseReason(int starting, Instant now) {
+
         if (until().isAfter(now))
             return Optional.of(
-                    failed + "; the next attempt is in " + DurationFormat.format(Duration.between(now, until()))
-                            + (isOpen() ? ". Check the pool's image" : ""));
+                    neverReady("; the next attempt is in " + DurationFormat.format(Duration.between(now, until()))
+                            + (isOpen() ? ". Check the pool's image" : "")));
         if (isOpen() && starting > 0)
-            return Optional.of(failed + ", so machines are launched one at a time. Check the pool's image");
+            return Optional.of(neverReady(", so machines are launched one at a time. Check the pool's image"));
         return Optional.empty();
+    }
+
+    /// Pages do not show the values, which are for administrators.
+    private Message neverReady(String advice) {
+        return Message.of(
+                "machine.never-ready",
+                "the last {which} never got ready{detail}",
+                failures == 1 ? "machine" : failures + " machines",
+                advice);
     }
 }

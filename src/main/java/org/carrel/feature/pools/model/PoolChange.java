@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.carrel.domain.machine.SlotToken;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.PoolState.Memory;
 import org.carrel.feature.pools.model.SlotState.Assigned;
@@ -158,7 +159,7 @@ final class PoolChange {
         List<Optional<UserId>> wanted = machinesToLaunch(scalingTarget, free + coming - (isRolling ? 1 : 0));
         ScaleOut scaleOut =
                 new ScaleOut(rules, slots, circuit, backoff, this::spent, listedAt.orElseThrow(), launches, now);
-        Optional<String> pauseReason = scaleOut.launch(wanted);
+        Optional<Message> pauseReason = scaleOut.launch(wanted);
         launches = scaleOut.launches();
         surplusSince = ScaleIn.step(rules, slots, scalingTarget, unserved().size(), outdated, surplusSince, now);
         plan = new PoolPlan(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.SlotState.Empty;
 import org.carrel.feature.pools.model.SlotState.Stopped;
@@ -55,13 +56,15 @@ final class ScaleOut {
 
     /// @param wanted one element per machine to launch, containing its user or empty for a warm machine
     /// @return the reason why not all machines were launched, if any
-    Optional<String> launch(List<Optional<UserId>> wanted) {
+    Optional<Message> launch(List<Optional<UserId>> wanted) {
         for (Optional<UserId> bound : wanted) {
-            Optional<String> pauseReason = pauseReason();
+            Optional<Message> pauseReason = pauseReason();
             if (pauseReason.isPresent()) return pauseReason;
             Optional<Slot> stopped = bound.isPresent() ? Optional.empty() : stopped();
             Optional<Slot> slot = stopped.or(() -> empty(bound));
-            if (slot.isEmpty()) return Optional.of("all " + rules.max() + " machines in the pool are in use");
+            if (slot.isEmpty())
+                return Optional.of(
+                        Message.of("machine.all-in-use", "all {count} machines in the pool are in use", rules.max()));
             if (slot.get().state() instanceof Stopped rested) slots.start(slot.get(), rested);
             else slots.launch(slot.get(), bound);
             launches.add(now);
@@ -95,10 +98,12 @@ final class ScaleOut {
         return engine.isSettled(slot, listedAt) && engine.roundOf(slot, listedAt) == engine.roundOf(slot, now);
     }
 
-    private Optional<String> pauseReason() {
+    private Optional<Message> pauseReason() {
         if (launches.size() >= rules.pace().launches())
-            return Optional.of(
-                    rules.pace().launches() + " machines were launched in the last minute, which is the limit");
+            return Optional.of(Message.of(
+                    "machine.launch-limit",
+                    "{count} machines were launched in the last minute, which is the limit",
+                    rules.pace().launches()));
         return launchBackoff
                 .pauseReason(now)
                 .or(() -> circuitBreaker.pauseReason(count(true), now))
@@ -107,15 +112,17 @@ final class ScaleOut {
 
     /// Returns a message if the monthly spending limit forbids another launch. The remaining budget must cover one
     /// hour for the new machine and for every running machine.
-    private Optional<String> checkSpendingLimit() {
+    private Optional<Message> checkSpendingLimit() {
         if (rules.cost().ceiling().isEmpty()) return Optional.empty();
         long ceiling = rules.cost().ceiling().get();
         long already = spent.getAsLong();
         if (already + (count(false) + 1) * rules.cost().hour() <= ceiling) return Optional.empty();
-        return Optional.of("usage this month has cost " + Spending.formatMoney(already) + " of the "
-                + Spending.formatMoney(ceiling)
-                + " allowed, and running machines need the rest. Raise"
-                + " the pool's ceiling or wait until next month");
+        return Optional.of(Message.of(
+                "machine.budget",
+                "usage this month has cost {cost} of the {max} allowed, and running machines"
+                        + " need the rest. Raise the pool's ceiling or wait until next month",
+                Spending.formatMoney(already),
+                Spending.formatMoney(ceiling)));
     }
 
     private int count(boolean onlyUnready) {

@@ -176,7 +176,7 @@ final class SlotTransitions {
         put(updateTags(next, token, new RentedMachine.Notes(true, Optional.of(user))));
         boolean neverCame = use.sinceInput().compareTo(use.age()) >= 0
                 && use.age().compareTo(rules.pace().neverCame()) >= 0;
-        if (verdict instanceof IdleVerdict.Stop(var reason)) {
+        if (verdict instanceof IdleVerdict.Stop(var reason, var _)) {
             boolean isOld = rules.idle()
                     .maxLife()
                     .filter(life -> use.age().compareTo(life) >= 0)

@@ -69,7 +69,7 @@ final class AdoptedMachines {
             if (seen.isPresent() && !machine.used().equals(seen)) engine.used(token, seen.get());
             if (machine.ready().isEmpty()) engine.tag(token, new Notes(true, user), time.instant());
             ActivitySignals use = agent.use(machine);
-            if (IdleDecision.decide(idle, use, time.instant()) instanceof IdleVerdict.Stop(var reason))
+            if (IdleDecision.decide(idle, use, time.instant()) instanceof IdleVerdict.Stop(var reason, var _))
                 terminate(token, reason);
             else found.add(place(machine, user.get(), use));
         }

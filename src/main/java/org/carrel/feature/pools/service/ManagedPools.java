@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.carrel.base.Loop;
 import org.carrel.domain.machine.SlotToken;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.engine.MachineEngine;
@@ -165,7 +166,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
         Optional<String> failure =
                 manager.listFailure().map(reason -> "could not list the cloud provider's machines: " + reason);
         if (failure.isEmpty()) return plan;
-        return new PoolPlan(plan.warm(), plan.because(), plan.free(), plan.coming(), failure);
+        return new PoolPlan(plan.warm(), plan.because(), plan.free(), plan.coming(), failure.map(Message::plain));
     }
 
     private static Place place(PoolController.Snapshot snapshot, Slot slot) {
@@ -192,7 +193,7 @@ public final class ManagedPools implements Pools, AutoCloseable {
         Optional<Place> inherited = pool.inherited().of(user);
         if (inherited.isPresent()) return new Given(inherited.get());
         if (overrideOf(pool.settings()).draining() && !hasMachine(pool.manager(), user))
-            return new Waiting(1, "this pool is no longer assigning machines");
+            return new Waiting(1, Message.of("machine.draining", "this pool is no longer assigning machines"));
         Optional<SlotToken> given = awaitAssignment(pool.manager(), user);
         PoolController.Snapshot snapshot = pool.manager().snapshot();
         return given.flatMap(token -> placeOf(snapshot, token))
@@ -231,13 +232,18 @@ public final class ManagedPools implements Pools, AutoCloseable {
     private static Waiting waiting(PoolController.Snapshot snapshot, UserId user) {
         int place = snapshot.state().queuePosition(user).orElse(1);
         if (!snapshot.isListed())
-            return new Waiting(place, "the cloud provider has not listed the pool's machines yet");
+            return new Waiting(
+                    place,
+                    Message.of("machine.not-listed", "the cloud provider has not listed the pool's machines yet"));
         boolean isComing = snapshot.state().slots().stream()
                 .anyMatch(slot -> slot.state() instanceof SlotState.Launching
                         || slot.state() instanceof SlotState.Booting booting && booting.isOurs());
-        String reason = isComing
-                ? "a machine is starting"
-                : snapshot.state().plan().hindrance().orElse("looking for an available machine");
+        Message reason = isComing
+                ? Message.of("machine.starting", "a machine is starting")
+                : snapshot.state()
+                        .plan()
+                        .pauseReason()
+                        .orElse(Message.of("machine.looking", "looking for an available machine"));
         return new Waiting(place, reason);
     }
 

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.model.PoolPlan;
 import org.carrel.feature.pools.model.PoolRules;
 import org.carrel.feature.pools.model.SlotState;
+import org.jspecify.annotations.Nullable;
 
 /// The operations on pools of cloud instances, used by pages, commands and the legacy pool service's clients. Calls are
 /// forwarded to a node that manages the pool, so every node returns the same results. A call may block for several
@@ -78,7 +80,15 @@ public interface Pools {
         /// @param place the position in the queue, starting at 1
         /// @param why an explanation for the user, for example that a machine is starting or that all machines
         ///     are in use
-        record Waiting(int place, String why) implements Wanted {}
+        record Waiting(int place, String why, @Nullable Message whyMessage) implements Wanted {
+            public Waiting(int place, Message why) {
+                this(place, why.text(), why);
+            }
+
+            public Message message() {
+                return Message.read(why, whyMessage);
+            }
+        }
     }
 
     /// @throws IOException if no pool manager responds

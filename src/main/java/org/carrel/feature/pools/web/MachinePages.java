@@ -11,6 +11,7 @@ import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.route.MachinePath;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.engine.MachineDetails;
 import org.carrel.feature.pools.service.Pools;
@@ -34,18 +35,18 @@ public record MachinePages(PageResponses responses, PortalLinks links, Pools poo
         try {
             wanted = pools.requestMachine(app.pool(), user);
         } catch (IOException unreachable) {
-            String reason = "The server that manages the cloud machines is not responding; try again in a moment.";
+            Message reason = MachineResources.UNREACHABLE;
             return responses.tryLaterPage(
                     request, "silent", "No machine is available right now", reason, RETRY_INTERVAL);
         } catch (IllegalArgumentException none) {
-            String reason = String.valueOf(none.getMessage());
+            Message reason = Message.plain(String.valueOf(none.getMessage()));
             return responses.tryLaterPage(
                     request, "impossible", "This app cannot be started", reason, Duration.ofMinutes(1));
         }
         Optional<String> machine = wanted instanceof Wanted.Given given
                 ? given.place().machine().map(MachineDetails::id)
                 : Optional.empty();
-        String reason = wanted instanceof Wanted.Waiting waiting ? waiting.why() : Entry.OK;
+        Message reason = wanted instanceof Wanted.Waiting waiting ? waiting.message() : Message.plain(Entry.OK);
         audit.note(Entry.of(EventType.MACHINE_WANTED, user, reason)
                 .with("pool", app.pool())
                 .with("owner", user)
@@ -61,7 +62,7 @@ public record MachinePages(PageResponses responses, PortalLinks links, Pools poo
         return queuePage(request, app, user, wanted instanceof Wanted.Waiting waiting ? waiting.place() : 1, reason);
     }
 
-    private Answer queuePage(Request request, MachineApp app, UserId user, int position, String reason) {
+    private Answer queuePage(Request request, MachineApp app, UserId user, int position, Message reason) {
         String resource = MachineResources.MACHINES + "/" + app.id();
         String relativePath = resource.substring(ApiProtocol.ROOT.length());
         NoticeFacts.QueueStatus waits =

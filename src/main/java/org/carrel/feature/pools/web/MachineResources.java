@@ -15,6 +15,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.route.MachinePath;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.service.Pools;
 import org.carrel.feature.pools.service.Pools.Wanted;
@@ -35,6 +36,10 @@ public record MachineResources(Pools pools, AppCatalog appCatalog, Audit audit, 
     /// How often a waiting user's request is repeated. A pool drops a request that is not repeated, but only after
     /// a much longer time.
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+
+    static final Message UNREACHABLE = Message.of(
+            "machine.manager-unreachable",
+            "the server that manages the cloud machines is not responding; try again in a moment");
 
     public List<Route> routes() {
         return List.of(
@@ -106,12 +111,14 @@ public record MachineResources(Pools pools, AppCatalog appCatalog, Audit audit, 
     /// Polls the pool for the user's queue position. The user loses the position when polling stops.
     private Optional<QueueFeed.QueueStatus> poll(MachineApp app, UserId user) throws InterruptedException {
         try {
-            return pools.requestMachine(app.pool(), user) instanceof Wanted.Waiting(var place, var reason)
+            return pools.requestMachine(app.pool(), user) instanceof Wanted.Waiting waiting
                     ? Optional.of(new QueueFeed.QueueStatus(
-                            new LineInfo(MachineApp.KIND, reason, place, null), POLL_INTERVAL))
+                            new LineInfo(MachineApp.KIND, waiting.message(), waiting.place(), null), POLL_INTERVAL))
                     : Optional.empty();
         } catch (IOException unreachable) {
-            String reason = "the server that manages the cloud machines is not responding right now";
+            Message reason = Message.of(
+                    "machine.awaiting-manager",
+                    "the server that manages the cloud machines is not responding right now");
             return Optional.of(
                     new QueueFeed.QueueStatus(new LineInfo(MachineApp.KIND, reason, null, null), POLL_INTERVAL));
         } catch (IllegalArgumentException gone) {
@@ -144,7 +151,6 @@ public record MachineResources(Pools pools, AppCatalog appCatalog, Audit audit, 
     }
 
     private static ApiRefusal poolUnavailable(ApiCall apiCall) {
-        return apiCall.refuse(
-                503, "the server that manages the cloud machines is not responding; try again in a moment");
+        return apiCall.refuse(503, UNREACHABLE);
     }
 }

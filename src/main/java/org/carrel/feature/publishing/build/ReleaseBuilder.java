@@ -10,6 +10,7 @@ import org.carrel.config.HostingReader;
 import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.domain.Digest;
 import org.carrel.domain.app.Hosting;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.InstalledPackage;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
@@ -72,7 +73,7 @@ record ReleaseBuilder(
                 jobRunner.log().info("The app has storage: its sessions share the directory CARREL_DATA_DIR.");
             return hosting;
         } catch (IllegalArgumentException invalid) {
-            throw PublishRefusal.badRequest(String.valueOf(invalid.getMessage()));
+            throw PublishRefusal.badRequest(Message.from(invalid));
         }
     }
 

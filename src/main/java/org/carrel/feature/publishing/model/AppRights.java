@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 
@@ -43,7 +44,7 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
         require(
                 !namesOf(nextOwners, accounts).isEmpty()
                         || namesOf(owners, accounts).isEmpty(),
-                "an app must have at least one owner");
+                Message.of("publish.needs-owner", "an app must have at least one owner"));
         return new AppRights(
                 nextOwners,
                 above.set(everybody, wanted.everybody(), by),
@@ -71,7 +72,10 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
         AccountId account = accounts.idOf(name);
         require(
                 accounts.nameOf(account).filter(name::equals).isPresent(),
-                "the user " + name + " was removed and cannot be given access; check the user name");
+                Message.of(
+                        "user.removed",
+                        "the user {user} was removed and cannot be given access; check the user name",
+                        name));
         return account;
     }
 

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import org.carrel.domain.Digest;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 
 /// A request to build a version of an app and, usually, to make that version live. If the version is already built, the
@@ -38,13 +39,22 @@ public record Deployment(
 
     /// @param error the reason for the failure and what to do next, or an empty string
     /// @param log the digest of the build log
-    public record Outcome(State state, String error, Optional<Digest> log) {
-        public static final Outcome RUNNING = new Outcome(State.RUNNING, "", Optional.empty());
+    public record Outcome(State state, String error, Optional<Digest> log, Optional<Message> errorMessage) {
+        public static final Outcome RUNNING = new Outcome(State.RUNNING, Message.EMPTY, Optional.empty());
 
         private static final int MAX_ERROR_LENGTH = 2000;
 
         public Outcome {
-            if (error.length() > MAX_ERROR_LENGTH) error = error.substring(0, MAX_ERROR_LENGTH - 1) + "…";
+            error = truncate(error);
+            errorMessage = errorMessage.map(it -> it.mapText(Outcome::truncate));
+        }
+
+        public Outcome(State state, Message error, Optional<Digest> log) {
+            this(state, error.text(), log, Optional.ofNullable(error.toField()));
+        }
+
+        private static String truncate(String text) {
+            return text.length() <= MAX_ERROR_LENGTH ? text : text.substring(0, MAX_ERROR_LENGTH - 1) + "…";
         }
     }
 

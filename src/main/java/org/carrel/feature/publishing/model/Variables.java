@@ -15,6 +15,7 @@ import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
+import org.carrel.domain.text.Message;
 
 /// The environment variables of a published app. All values are treated as secrets.
 /// @param byName the variables. A removed variable keeps its entry, so that a node that was offline cannot restore the
@@ -105,7 +106,10 @@ public record Variables(Map<String, Variable> byName) {
         changes.forEach((name, value) -> {
             require(
                     value.isEmpty() || !RESERVED_NAMES.matcher(name).matches(),
-                    "the variable " + name + " is set by Carrel; choose another name");
+                    Message.of(
+                            "publish.reserved-variable",
+                            "the variable {name} is set by Carrel; choose another name",
+                            name));
             if (!value.equals(valueOf(name)))
                 next.put(name, next.getOrDefault(name, Variable.UNSET).set(value, now, above.apply(name), by));
         });

@@ -17,6 +17,7 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.Require;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
@@ -73,11 +74,13 @@ public record ReportAddresses(
             change(user, known -> {
                 Require.require(
                         !now.isBefore(known.requestedAt().value().plus(REQUEST_INTERVAL)),
-                        "you can request only one confirmation email in five minutes; try again later");
+                        Message.of(
+                                "report.too-soon",
+                                "you can request only one confirmation email in five minutes; try again later"));
                 return new Chosen(known.address(), known.requestedAt().set(now, records.writer()));
             });
         } catch (IllegalArgumentException tooSoon) {
-            throw PublishRefusal.conflict(String.valueOf(tooSoon.getMessage()));
+            throw PublishRefusal.conflict(Message.from(tooSoon));
         }
         return signer.sign(purpose(user), now.plus(CODE_LIFETIME) + " " + address);
     }
@@ -93,8 +96,9 @@ public record ReportAddresses(
                 .map(text -> text.split(" ", 2))
                 .filter(fields -> time.instant().isBefore(Instant.parse(fields[0])))
                 .map(fields -> fields[1])
-                .orElseThrow(() -> PublishRefusal.badRequest(
-                        "this link has expired or belongs to another user; enter your address again"));
+                .orElseThrow(() -> PublishRefusal.badRequest(Message.of(
+                        "report.link-expired",
+                        "this link has expired or belongs to another user; enter your address again")));
         change(
                 user,
                 known -> new Chosen(

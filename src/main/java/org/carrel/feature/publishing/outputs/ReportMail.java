@@ -17,6 +17,7 @@ import org.carrel.base.mail.Mailer;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -159,7 +160,11 @@ public final class ReportMail implements RunListener {
         } catch (IOException failed) {
             log.warn("could not send a confirmation email user={} cause=\"{}\"", user, failed.getMessage());
             parts.addresses().allowRetry(user);
-            throw new PublishRefusal(503, "could not send the email; check the address, or contact an administrator");
+            throw new PublishRefusal(
+                    503,
+                    Message.of(
+                            "report.mail-failed",
+                            "could not send the email; check the address, or contact an administrator"));
         }
     }
 

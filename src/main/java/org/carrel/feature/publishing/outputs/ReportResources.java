@@ -24,6 +24,7 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.feature.publishing.model.Output;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -44,7 +45,8 @@ record ReportResources(
     private static final String REPORTS = ApiProtocol.ROOT + "/reports";
     private static final String REPORT = REPORTS + "/{guid}";
     private static final String ADDRESS = ApiProtocol.ROOT + "/report-address";
-    private static final String NOT_FOUND = "the report does not exist, or you are not in its audience";
+    private static final Message NOT_FOUND =
+            Message.of("report.not-found", "the report does not exist, or you are not in its audience");
     private static final String NO_MAIL = "this server cannot send email; contact an administrator";
     /// Matches the files that a session does not serve either.
     private static final Pattern HIDDEN = Pattern.compile("(^|/)\\.|^(manifest\\.json|carrel\\.yaml)$");
@@ -111,7 +113,7 @@ record ReportResources(
     }
 
     private static Route.Builder ofReport(Route.Builder route) {
-        return route.requires(AccessRule.USE).fails(404, NOT_FOUND);
+        return route.requires(AccessRule.USE).fails(404, NOT_FOUND.text());
     }
 
     private PublishedApp requireReport(ApiCall call) {
@@ -181,7 +183,7 @@ record ReportResources(
         PublishedApp app = requireReport(call);
         if (mail.isEmpty()) throw call.refuse(409, NO_MAIL);
         if (addresses.of(call.caller().person()).isEmpty())
-            throw call.refuse(409, "set your email address before you subscribe");
+            throw call.refuse(409, Message.of("report.needs-address", "set your email address before you subscribe"));
         subscriptions.add(app.guid(), call.caller().person());
         audit.note(entry(call, "subscribed").with("app", app.app()));
         return Answer.empty(204);
@@ -208,7 +210,8 @@ record ReportResources(
     private Answer requestAddress(ApiCall call) throws PublishRefusal, IOException {
         String address = call.body(ReportAddressRequest.class).address();
         if (address == null || !MailAddress.isWellFormed(address))
-            throw call.refuse(400, "enter an email address such as ada@lab.example");
+            throw call.refuse(
+                    400, Message.of("report.invalid-address", "enter an email address such as ada@lab.example"));
         mail.orElseThrow(() -> call.refuse(409, NO_MAIL))
                 .sendConfirmation(call.caller().person(), new MailAddress(address));
         audit.note(entry(call, "address-requested"));

@@ -14,6 +14,7 @@ import org.carrel.base.json.Json;
 import org.carrel.domain.Require;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Variables;
@@ -88,7 +89,8 @@ record RunJournal(Path directory) {
                 String.valueOf(file.getFileName()).replace(SUFFIX, ""),
                 now,
                 Optional.empty(),
-                Optional.of(RunResult.failure(now, "the server could not read its record of the run after a restart")));
+                Optional.of(RunResult.failure(
+                        now, Message.plain("the server could not read its record of the run after a restart"))));
         try {
             // Deleting works even if the disk is full.
             Files.delete(file);

@@ -4,6 +4,7 @@ import java.util.List;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.replication.Right;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.service.PerAppRecords;
@@ -34,7 +35,8 @@ public record Subscriptions(PerAppRecords<Right> records, Accounts accounts) {
     public void add(String guid, UserId user) throws PublishRefusal {
         if (has(guid, user)) return;
         if (of(guid).size() >= MAX_SUBSCRIBERS)
-            throw PublishRefusal.conflict("a report can have at most " + MAX_SUBSCRIBERS + " subscribers");
+            throw PublishRefusal.conflict(
+                    Message.of("report.full", "a report can have at most {count} subscribers", MAX_SUBSCRIBERS));
         records.update(key(guid, user), known -> known.orElse(Right.NEVER_GIVEN).grant());
     }
 

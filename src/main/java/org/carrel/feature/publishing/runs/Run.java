@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.carrel.base.json.Json;
 import org.carrel.domain.Digest;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 
 /// One run of a published document or script.
@@ -27,7 +28,8 @@ public record Run(
         int version,
         Claim claim,
         Optional<RunResult> result,
-        Optional<String> stopReason) {
+        Optional<String> stopReason,
+        Optional<Message> stopMessage) {
     /// Of two records of one run, the greater one is kept. A success wins, because its output may be in use. The last
     /// comparison only makes all nodes choose the same record.
     private static final Comparator<Run> PRECEDENCE = Comparator.comparing(Run::succeeded)
@@ -39,6 +41,11 @@ public record Run(
 
     public Run {
         if (result.isPresent()) stopReason = Optional.empty();
+        if (stopReason.isEmpty()) stopMessage = Optional.empty();
+    }
+
+    public Optional<Message> whyStopped() {
+        return stopReason.map(text -> Message.read(text, stopMessage.orElse(null)));
     }
 
     /// Assigns a run to a node. A gateway replicates the claim before it asks the node to start.
@@ -66,7 +73,7 @@ public record Run(
 
     public static Run of(Instant due, Optional<UserId> requestedBy, int version, Claim claim) {
         String id = requestedBy.isPresent() ? "m" + due.toEpochMilli() : "s" + due.getEpochSecond();
-        return new Run(id, 0, due, requestedBy, version, claim, Optional.empty(), Optional.empty());
+        return new Run(id, 0, due, requestedBy, version, claim, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public boolean isRunning() {
@@ -82,31 +89,40 @@ public record Run(
     }
 
     public Run with(Claim next) {
-        return new Run(id, sequence, due, requestedBy, version, next, result, stopReason);
+        return new Run(id, sequence, due, requestedBy, version, next, result, stopReason, stopMessage);
     }
 
     public Run with(RunResult ended) {
-        return new Run(id, sequence, due, requestedBy, version, claim, Optional.of(ended), stopReason);
+        return new Run(id, sequence, due, requestedBy, version, claim, Optional.of(ended), stopReason, stopMessage);
     }
 
     Run withoutOutput() {
-        return result.map(it -> with(new RunResult(it.at(), it.error(), Optional.empty(), it.log())))
+        return result.map(it -> with(new RunResult(it.at(), it.error(), Optional.empty(), it.log(), it.errorMessage())))
                 .orElse(this);
     }
 
     Run withSequence(long next) {
-        return new Run(id, next, due, requestedBy, version, claim, result, stopReason);
+        return new Run(id, next, due, requestedBy, version, claim, result, stopReason, stopMessage);
     }
 
-    Run withStopReason(Optional<String> reason) {
-        return new Run(id, sequence, due, requestedBy, version, claim, result, reason);
+    Run withStopReason(Optional<Message> reason) {
+        return new Run(
+                id,
+                sequence,
+                due,
+                requestedBy,
+                version,
+                claim,
+                result,
+                reason.map(Message::text),
+                reason.map(Message::toField));
     }
 
     /// A request to stop is kept whichever claim wins.
     Run merged(Run other) {
         if (equals(other)) return this;
-        Optional<String> reason =
-                Stream.concat(stopReason.stream(), other.stopReason.stream()).max(Comparator.naturalOrder());
+        Optional<Message> reason = Stream.concat(whyStopped().stream(), other.whyStopped().stream())
+                .max(Comparator.comparing(Message::text).thenComparing(Message::key));
         return Collections.max(List.of(withStopReason(reason), other.withStopReason(reason)), PRECEDENCE);
     }
 }

@@ -7,6 +7,7 @@ import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
+import org.carrel.domain.text.Message;
 
 /// The runs of published apps in the replicated store, by GUID. Only gateways write them. Every node reads them, to
 /// fetch and serve their outputs.
@@ -37,7 +38,7 @@ public record RunStore(ReplicatedMap<RunHistory> records) {
     }
 
     /// Records that a run must stop, even if the disk is full. The gateway that follows the run then stops its job.
-    public void stop(String guid, Run run, String reason) throws WriteRefused {
+    public void stop(String guid, Run run, Message reason) throws WriteRefused {
         records.enforce(
                 guid,
                 known -> known.map(it -> it.with(run.withStopReason(Optional.of(reason))))

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.http.Answer;
 import org.carrel.cluster.view.View;
@@ -63,15 +64,15 @@ public record ApiProcessResources(
                 all.stream().filter(it -> it.state().isLive()),
                 all.stream().filter(it -> !it.state().isLive()).limit(MAX_ENDED_SHOWN));
         ProcessRange range = ranges.of(guid);
+        Optional<ScalingPeer.StartProblem> problem = gateway.startProblem(guid);
         return ApiCall.json(
                 200,
                 new ApiProcessesInfo(
                         range.min(),
                         range.max(),
                         ranges.limit(),
-                        gateway.startProblem(guid)
-                                .map(ScalingPeer.StartProblem::message)
-                                .orElse(null),
+                        problem.map(ScalingPeer.StartProblem::message).orElse(null),
+                        problem.map(ScalingPeer.StartProblem::problemMessage).orElse(null),
                         shown.map(it -> info(it, view)).toList()));
     }
 

@@ -20,6 +20,7 @@ import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.session.StartResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +47,7 @@ final class ApiSupervisor {
 
     /// @param count the number of consecutive failures
     /// @param isFull whether the last one was a lack of capacity
-    private record Failures(int count, Instant retryAt, String cause, boolean isFull) {}
+    private record Failures(int count, Instant retryAt, Message cause, boolean isFull) {}
 
     ApiSupervisor(ApiProcessControl control, Demand demand) {
         this.control = control;
@@ -61,14 +62,15 @@ final class ApiSupervisor {
         pendingStart = Optional.empty();
         StartResult result = start.state() == Future.State.SUCCESS
                 ? start.resultNow()
-                : new StartResult.Impossible(start.exceptionNow().toString());
+                : new StartResult.Impossible(Message.plain(start.exceptionNow().toString()));
         switch (result) {
             case StartResult.Granted(var session) -> onPlaced(session);
             case StartResult.Existing(var session) -> onPlaced(session);
             case StartResult.Full(var shortage, var _) -> fail(api, shortage, true, now);
             case StartResult.Impossible(var reason) -> fail(api, reason, false, now);
-            case StartResult.Draining() -> fail(api, "all nodes are being drained", false, now);
-            case StartResult.Waiting _, StartResult.Limited _ -> fail(api, "a session limit was reached", false, now);
+            case StartResult.Draining() -> fail(api, Message.plain("all nodes are being drained"), false, now);
+            case StartResult.Waiting _, StartResult.Limited _ ->
+                fail(api, Message.plain("a session limit was reached"), false, now);
         }
     }
 
@@ -152,10 +154,10 @@ final class ApiSupervisor {
                     crash = Optional.of(end);
             }
         }
-        crash.ifPresent(end -> fail(api, end.sentence(), false, now));
+        crash.ifPresent(end -> fail(api, end.message(), false, now));
     }
 
-    private void fail(LiveApi api, String cause, boolean isFull, Instant now) {
+    private void fail(LiveApi api, Message cause, boolean isFull, Instant now) {
         int count = failures.map(Failures::count).orElse(0) + 1;
         Duration delay = RestartBackoff.delay(count);
         failures = Optional.of(new Failures(count, now.plus(delay), cause, isFull));
@@ -168,8 +170,10 @@ final class ApiSupervisor {
     }
 
     Optional<ScalingPeer.StartProblem> problem() {
-        return failures.map(it ->
-                new ScalingPeer.StartProblem(it.cause(), !hasProcesses && it.count() >= FAILURES_BEFORE_REFUSING));
+        return failures.map(it -> new ScalingPeer.StartProblem(
+                it.cause().text(),
+                !hasProcesses && it.count() >= FAILURES_BEFORE_REFUSING,
+                it.cause().toField()));
     }
 
     /// Returns whether the supervisor can be discarded until the next call.

@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.Set;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
+import org.jspecify.annotations.Nullable;
 
 /// What gateways ask each other in order to scale APIs.
 public interface ScalingPeer {
@@ -12,7 +14,8 @@ public interface ScalingPeer {
     /// @param message for the API's owners only
     /// @param refusesCalls whether it is pointless for callers to wait
     @RequiredFields
-    record StartProblem(String message, boolean refusesCalls) {}
+    record StartProblem(
+            String message, boolean refusesCalls, @Nullable Message problemMessage) {}
 
     /// @param retiring the processes that must get no more calls
     /// @param problems by GUID

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.carrel.domain.text.Message;
 
 /// The times at which a schedule is due.
 ///
@@ -46,7 +47,8 @@ record Recurrence(Frequency frequency, int minutes, List<Integer> days, String z
             case DAILY, WEEKLY, MONTHLY ->
                 require(minutes >= 0 && minutes < 1440, "the time must be between 00:00 and 23:59");
         }
-        if (frequency == Frequency.WEEKLY) require(areWithin(days, 7), "choose at least one day of the week");
+        if (frequency == Frequency.WEEKLY)
+            require(areWithin(days, 7), Message.of("schedule.needs-day", "choose at least one day of the week"));
         if (frequency == Frequency.MONTHLY)
             require(areWithin(days, 31), "the day of the month must be between 1 and 31");
     }

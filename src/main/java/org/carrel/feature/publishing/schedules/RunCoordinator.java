@@ -14,6 +14,7 @@ import org.carrel.cluster.claim.Claimant;
 import org.carrel.cluster.claim.ClusterJob;
 import org.carrel.cluster.claim.JobClaim;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
@@ -120,7 +121,7 @@ final class RunCoordinator {
         followed = Optional.of(run);
         Optional<NodeName> node = run.claim().node();
         if (node.isEmpty()) {
-            if (run.stopReason().isPresent()) fail(app, run, run.stopReason().get());
+            if (run.whyStopped().isPresent()) fail(app, run, run.whyStopped().get());
             else place(app, run);
             return;
         }
@@ -136,10 +137,16 @@ final class RunCoordinator {
                     run.id(),
                     node.get(),
                     noResponse.getMessage());
-            if (run.stopReason().isPresent()) fail(app, run, run.stopReason().get());
+            if (run.whyStopped().isPresent()) fail(app, run, run.whyStopped().get());
             else if (run.claim().interruptions() < MAX_INTERRUPTIONS)
                 update(run, run.claim().interrupted());
-            else fail(app, run, "the run was interrupted twice because its server stopped responding");
+            else
+                fail(
+                        app,
+                        run,
+                        Message.of(
+                                "run.interrupted",
+                                "the run was interrupted twice because its server stopped responding"));
         }
     }
 
@@ -155,7 +162,9 @@ final class RunCoordinator {
                     run,
                     refusals.values().stream()
                             .findFirst()
-                            .orElse("no server was available for the run; contact an administrator"));
+                            .map(Message::plain)
+                            .orElse(Message.of(
+                                    "run.no-server", "no server was available for the run; contact an administrator")));
     }
 
     /// Returns the first node that responds, unless another node already has the job. That happens if this gateway
@@ -176,29 +185,30 @@ final class RunCoordinator {
         Optional<RunExecutor.Status> status = cluster.at(node).status(jobId(run));
         Optional<RunResult> result = status.flatMap(RunExecutor.Status::result);
         if (result.isPresent())
-            finish(app, run, run.stopReason().map(result.get()::explainedBy).orElse(result.get()));
+            finish(app, run, run.whyStopped().map(result.get()::explainedBy).orElse(result.get()));
         else if (status.isPresent() && status.get().phase() == RunExecutor.Phase.COPYING) waiting.reset();
         else if (waiting.hasLasted(run, maxDuration())) {
             cancelFollowed();
-            fail(app, run, "the run did not end within its time limit");
+            fail(app, run, Message.plain("the run did not end within its time limit"));
         } else if (status.isEmpty()) start(app, run, node);
-        else if (run.stopReason().isPresent()) cluster.at(node).cancel(jobId(run));
+        else if (run.whyStopped().isPresent()) cluster.at(node).cancel(jobId(run));
         else if (status.get().phase() == RunExecutor.Phase.QUEUED) stopUnlessAllowed(app, run);
     }
 
     private void stopUnlessAllowed(PublishedApp app, Run run) throws IOException {
-        Optional<String> problem = problem(app, run);
+        Optional<Message> problem = problem(app, run);
         if (problem.isPresent()) schedules.runs().stop(guid, run, problem.get());
     }
 
     /// Returns the reason why the run's process must not start.
-    private Optional<String> problem(PublishedApp app, Run run) {
-        if (app.history().version(run.version()).isEmpty()) return Optional.of("the version no longer exists");
-        return run.stopReason().or(() -> schedules.problem(app));
+    private Optional<Message> problem(PublishedApp app, Run run) {
+        if (app.history().version(run.version()).isEmpty())
+            return Optional.of(Message.plain("the version no longer exists"));
+        return run.whyStopped().or(() -> schedules.problem(app));
     }
 
     private void start(PublishedApp app, Run run, NodeName node) throws IOException, InterruptedException {
-        Optional<String> problem = problem(app, run);
+        Optional<Message> problem = problem(app, run);
         if (problem.isPresent()) {
             fail(app, run, problem.get());
             return;
@@ -228,7 +238,7 @@ final class RunCoordinator {
         schedules.runs().replace(guid, run, run.with(claim));
     }
 
-    private void fail(PublishedApp app, Run run, String error) throws IOException, InterruptedException {
+    private void fail(PublishedApp app, Run run, Message error) throws IOException, InterruptedException {
         finish(app, run, RunResult.failure(schedules.clock().instant(), error));
     }
 

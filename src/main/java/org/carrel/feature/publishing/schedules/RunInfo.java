@@ -3,6 +3,7 @@ package org.carrel.feature.publishing.schedules;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -29,7 +30,8 @@ public record RunInfo(
         @Nullable Instant finished,
         int interruptions,
         boolean hasOutput,
-        @Nullable String error) {
+        @Nullable String error,
+        @Nullable Message errorMessage) {
     static RunInfo of(PublishedApp app, Run run) {
         return new RunInfo(
                 run.id(),
@@ -42,6 +44,7 @@ public record RunInfo(
                 run.result().map(RunResult::at).orElse(null),
                 run.claim().interruptions(),
                 run.output().isPresent(),
-                run.result().flatMap(RunResult::error).orElse(null));
+                run.result().flatMap(RunResult::error).orElse(null),
+                run.result().flatMap(RunResult::errorMessage).orElse(null));
     }
 }

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.schedules;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// The state of an app's schedule in the REST API.
@@ -14,4 +15,5 @@ public record ScheduleInfo(
         @Nullable ScheduleSpec schedule,
         @Nullable Instant next,
         @Nullable String problem,
+        @Nullable Message problemMessage,
         long minInterval) {}

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
@@ -59,7 +60,7 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
 
     private Answer info(PublishedApp app) {
         Optional<Recurrence> recurrence = schedules.of(app.guid());
-        Optional<String> problem = schedules.problem(app);
+        Optional<Message> problem = schedules.problem(app);
         Optional<Instant> next = recurrence
                 .filter(_ -> problem.isEmpty())
                 .map(it -> it.next(schedules.clock().instant()));
@@ -68,7 +69,8 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
                 new ScheduleInfo(
                         recurrence.map(ScheduleSpec::of).orElse(null),
                         next.orElse(null),
-                        problem.orElse(null),
+                        problem.map(Message::text).orElse(null),
+                        problem.map(Message::toField).orElse(null),
                         schedules.limits().minInterval().toMinutes()));
     }
 
@@ -78,7 +80,7 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
         try {
             recurrence = call.body(ScheduleSpec.class).parse();
         } catch (IllegalArgumentException invalid) {
-            throw call.refuse(400, String.valueOf(invalid.getMessage()));
+            throw call.refuse(400, Message.from(invalid));
         }
         schedules.set(app, recurrence);
         publishing.auditChange(

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
@@ -37,12 +38,15 @@ record Schedules(
     }
 
     /// Returns the reason why no run of the app may start now.
-    Optional<String> problem(PublishedApp app) {
-        if (limits.perPublisher() == 0) return Optional.of("an administrator has turned schedules off");
+    Optional<Message> problem(PublishedApp app) {
+        if (limits.perPublisher() == 0)
+            return Optional.of(Message.of("schedule.off", "an administrator has turned schedules off"));
         if (app.history().live().filter(it -> it.requirements().canRunAgain()).isEmpty())
-            return Optional.of("the live version must be a document or script that was published with its source code");
+            return Optional.of(Message.of(
+                    "schedule.needs-source",
+                    "the live version must be a document or script that was published with its source code"));
         if (app.owners().stream().noneMatch(isEnabled))
-            return Optional.of("all owners of the app are disabled or removed");
+            return Optional.of(Message.of("schedule.no-owner", "all owners of the app are disabled or removed"));
         return Optional.empty();
     }
 
@@ -58,11 +62,16 @@ record Schedules(
     void set(PublishedApp app, Recurrence recurrence) throws PublishRefusal {
         requireRunnable(app);
         if (recurrence.isMoreFrequentThan(limits.minInterval()))
-            throw PublishRefusal.badRequest(
-                    "the interval must be at least " + limits.minInterval().toMinutes() + " minutes on this server");
+            throw PublishRefusal.badRequest(Message.of(
+                    "schedule.too-frequent",
+                    "the interval must be at least {count} minutes on this server",
+                    limits.minInterval().toMinutes()));
         if (of(app.guid()).isEmpty() && countOf(app.publisher()) >= limits.perPublisher())
-            throw PublishRefusal.conflict("the app's publisher has reached the limit of " + limits.perPublisher()
-                    + " schedules; remove a schedule that is no longer needed");
+            throw PublishRefusal.conflict(Message.of(
+                    "schedule.too-many",
+                    "the app's publisher has reached the limit of {count} schedules; remove a"
+                            + " schedule that is no longer needed",
+                    limits.perPublisher()));
         records.update(app.guid(), known -> changed(known, Optional.of(recurrence)));
     }
 
@@ -87,8 +96,8 @@ record Schedules(
         requireRunnable(app);
         try {
             return claim(app, clock.instant(), Optional.of(user), gateway)
-                    .orElseThrow(() ->
-                            PublishRefusal.conflict("a run is already in progress; wait until it ends, or stop it"));
+                    .orElseThrow(() -> PublishRefusal.conflict(Message.of(
+                            "run.in-progress", "a run is already in progress; wait until it ends, or stop it")));
         } catch (IOException unsaved) {
             throw new PublishRefusal(
                     507,
@@ -105,7 +114,7 @@ record Schedules(
     }
 
     private void requireRunnable(PublishedApp app) throws PublishRefusal {
-        Optional<String> problem = problem(app);
+        Optional<Message> problem = problem(app);
         if (problem.isPresent()) throw PublishRefusal.conflict(problem.get());
     }
 }

@@ -21,6 +21,7 @@ import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -113,24 +114,25 @@ public final class BuildRunner implements AutoCloseable {
     private void run(String id, String subject, BuildLog buildLog, Work work) {
         long startNanos = System.nanoTime();
         Optional<Release> release = Optional.empty();
-        String error = "";
+        Message error = Message.EMPTY;
         try {
             release = Optional.of(work.run());
         } catch (PublishRefusal failed) {
-            error = failed.reason();
+            error = failed.message();
         } catch (IOException broken) {
-            error = "the build failed on server " + parts.me() + ": " + broken.getMessage() + ". Publish again";
+            error = Message.plain(
+                    "the build failed on server " + parts.me() + ": " + broken.getMessage() + ". Publish again");
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-            error = "Carrel was stopped on server " + parts.me() + " during the build. Publish again";
+            error = Message.plain("Carrel was stopped on server " + parts.me() + " during the build. Publish again");
         } catch (RuntimeException bug) {
             log.error("build failed with an internal error {} deployment={}", subject, id, bug);
-            error = "an internal error occurred in Carrel; for details, search the log on server " + parts.me()
-                    + " for " + id;
+            error = Message.plain("an internal error occurred in Carrel; for details, search the log on server "
+                    + parts.me() + " for " + id);
         }
         Deployment.Outcome outcome = new Deployment.Outcome(
                 release.isPresent() ? Deployment.State.SUCCEEDED : Deployment.State.FAILED,
-                buildLog.redact(error.replace('\n', ' ')),
+                error.mapText(text -> buildLog.redact(text.replace('\n', ' '))),
                 buildLog.storeIn(parts.archives()));
         log.info(
                 "build finished {} deployment={} outcome={} took_ms={}",

@@ -14,6 +14,7 @@ import org.carrel.base.archive.ArchiveRefusal;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.archive.TarArchive;
 import org.carrel.cluster.content.SharedContent;
+import org.carrel.domain.text.Message;
 
 /// Reads the archive of a published app, and explains to the publisher why an archive is refused.
 final class BundleArchive {
@@ -55,7 +56,8 @@ final class BundleArchive {
         } catch (ArchiveRefusal refused) {
             throw explain(refused);
         } catch (IOException | IllegalArgumentException damaged) {
-            throw PublishRefusal.badRequest("the uploaded bundle is not a complete tar.gz archive; publish again");
+            throw PublishRefusal.badRequest(Message.of(
+                    "publish.damaged-bundle", "the uploaded bundle is not a complete tar.gz archive; publish again"));
         }
         if (manifests.stream().anyMatch(manifest -> manifest.length > MAX_MANIFEST_BYTES))
             throw new PublishRefusal(413, MANIFEST + " is larger than the limit of 8 MiB");

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.carrel.base.RandomBytes;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
@@ -189,7 +190,7 @@ public final class Deployments implements AutoCloseable {
     }
 
     private static Deployment.Outcome outcome(Deployment.State state, String error) {
-        return new Deployment.Outcome(state, error, Optional.empty());
+        return new Deployment.Outcome(state, Message.plain(error), Optional.empty());
     }
 
     private static String summaryLine(PublishedApp app, Deployment deployment) {

@@ -26,6 +26,7 @@ import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
@@ -171,12 +172,14 @@ public record PublishedApps(
                 && store().all().stream()
                         .filter(app -> !app.guid().equals(guid) && app.owners().contains(actor))
                         .anyMatch(app -> app.names().name().equals(name)))
-            throw PublishRefusal.conflict("you already have an app with this name; publish to"
-                    + " the existing app, or choose a different name");
+            throw PublishRefusal.conflict(Message.of(
+                    "publish.name-taken",
+                    "you already have an app with this name; publish to the existing app, or"
+                            + " choose a different name"));
         try {
             return AppNames.of(name, title, catalog.takenNames(guid, actor));
         } catch (IllegalArgumentException invalid) {
-            throw PublishRefusal.badRequest(String.valueOf(invalid.getMessage()));
+            throw PublishRefusal.badRequest(Message.from(invalid));
         }
     }
 
@@ -341,8 +344,8 @@ public record PublishedApps(
     private Requirements inspect(Path bundle) throws PublishRefusal {
         return toolchain.inspect(BundleArchive.check(bundle, maxBundleBytes())
                 .manifest()
-                .orElseThrow(
-                        () -> PublishRefusal.badRequest("the bundle has no manifest.json in its top-level directory")));
+                .orElseThrow(() -> PublishRefusal.badRequest(Message.of(
+                        "publish.no-manifest", "the bundle has no manifest.json in its top-level directory"))));
     }
 
     @Override

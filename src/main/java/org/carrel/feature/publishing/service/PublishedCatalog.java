@@ -38,6 +38,7 @@ import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.TrialSessionKeys;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -268,11 +269,16 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         if (ServiceKeys.isApiProcess(key)
                 && apiFingerprint(app)
                         .filter(it -> ServiceKeys.hasFingerprint(key, it))
-                        .isEmpty()) return withProblem(key, "the nodes do not have the same version of the API yet");
+                        .isEmpty())
+            return withProblem(key, Message.plain("the nodes do not have the same version of the API yet"));
         if (!PREVIEW.matcher(key.name()).matches()) return defaultRelease(app).map(release -> localEntry(app, release));
         if (!app.owners().contains(key.owner())
                 && !parts.groups().apply(key.owner()).contains(Audience.ADMINISTRATORS))
-            return withProblem(key, "only the app's owners can choose a version; open the app from the portal");
+            return withProblem(
+                    key,
+                    Message.of(
+                            "preview.owners-only",
+                            "only the app's owners can choose a version; open the app from the portal"));
         return app.history()
                 .built()
                 .filter(it -> it.previewName().equals(key.name()))
@@ -281,14 +287,17 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
                 .map(release -> localEntry(app, release))
                 .or(() -> withProblem(
                         key,
-                        "this version does not exist or was not built; see"
-                                + " the app's page for the available versions"));
+                        Message.of(
+                                "preview.not-found",
+                                "this version does not exist or was not built; see the app's page for the"
+                                        + " available versions")));
     }
 
     private Optional<Entry> outputEntry(PublishedApp app, SessionKey key) {
         return visibleOutput(app, key)
                 .map(it -> new Entry(app(app, it.release()).with(Map.of(OUTPUT_VARIABLE, ".")), Optional.empty()))
-                .or(() -> withProblem(key, "this output is no longer available; open the report from the portal"));
+                .or(() -> withProblem(
+                        key, Message.plain("this output is no longer available; open the report from the portal")));
     }
 
     /// Returns whether a session shows an output that its user may no longer open, or follows the output link of a
@@ -345,10 +354,10 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     }
 
     private Entry localEntry(PublishedApp app, Release release) {
-        return new Entry(app(app, release), parts.installer().problem(release));
+        return new Entry(app(app, release), parts.installer().problem(release).map(Message::plain));
     }
 
-    private Optional<Entry> withProblem(SessionKey key, String reason) {
+    private Optional<Entry> withProblem(SessionKey key, Message reason) {
         return find(key.app()).map(entry -> new Entry(entry.app(), Optional.of(reason)));
     }
 

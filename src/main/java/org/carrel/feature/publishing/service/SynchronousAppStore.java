@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.carrel.base.file.WriteFault;
 import org.carrel.cluster.store.WriteRefused;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.PublishedApp;
 
@@ -59,7 +60,7 @@ public record SynchronousAppStore(PublishedAppStore store, PublishPeers others) 
         } catch (WriteRefused refused) {
             throw PublishRefusal.conflict(String.valueOf(refused.getMessage()));
         } catch (IllegalArgumentException invalid) {
-            throw PublishRefusal.badRequest(String.valueOf(invalid.getMessage()));
+            throw PublishRefusal.badRequest(Message.from(invalid));
         } catch (IOException disk) {
             throw new PublishRefusal(
                     507,

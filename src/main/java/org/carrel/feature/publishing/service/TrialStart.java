@@ -18,6 +18,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.TrialSessionKeys;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
@@ -83,9 +84,9 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
                 case StartResult.Existing(var session) -> {
                     return session.id();
                 }
-                case StartResult.Impossible(var reason) -> throw couldNotTest(reason);
+                case StartResult.Impossible(var reason) -> throw couldNotTest(reason.text());
                 case StartResult.Draining() -> throw couldNotTest("the server that built the app is being drained");
-                case StartResult.Full(var shortage, var _) -> problem = shortage;
+                case StartResult.Full(var shortage, var _) -> problem = shortage.text();
                 case StartResult.Waiting _, StartResult.Limited _ -> problem = "the server has no free capacity";
             }
             if (time.instant().isAfter(until)) throw couldNotTest(problem);
@@ -119,8 +120,10 @@ public record TrialStart(PublishedCatalog catalog, Agent agent, Sessions session
         List<String> lines = sessions.log(id, MAX_LOG_LINES);
         if (lines.isEmpty() && end instanceof End.Failed failed) lines = failed.lastLines();
         lines.forEach(log::output);
-        return PublishRefusal.badRequest(
-                "the app failed to start: " + cause(lines).orElse(end.sentence()));
+        return PublishRefusal.badRequest(Message.of(
+                "publish.start-failed",
+                "the app failed to start: {quote}",
+                cause(lines).orElse(end.sentence())));
     }
 
     /// Extracts the last R or Python error from a log, including R's indented continuation lines.

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.web;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
+import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
 
 /// A request to build a version of a published app if necessary, and optionally to make that version live.
@@ -19,7 +20,8 @@ public record PublishedDeployment(
         boolean preview,
         @Nullable String builder,
         String state,
-        @Nullable String error) {
+        @Nullable String error,
+        @Nullable Message errorMessage) {
     public static final String RUNNING = "running";
     public static final String SUCCEEDED = "succeeded";
     public static final String FAILED = "failed";

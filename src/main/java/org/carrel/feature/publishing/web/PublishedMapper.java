@@ -85,7 +85,8 @@ public record PublishedMapper(Publishing publishing, AppCatalog catalog, AppDeta
                     case SUCCEEDED -> PublishedDeployment.SUCCEEDED;
                     case FAILED, ABANDONED -> PublishedDeployment.FAILED;
                 },
-                error.isEmpty() ? null : error);
+                error.isEmpty() ? null : error,
+                deployment.outcome().errorMessage().orElse(null));
     }
 
     static PublishedLog log(Publishing.Task task) {

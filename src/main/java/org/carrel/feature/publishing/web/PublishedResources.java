@@ -24,6 +24,8 @@ import org.carrel.api.GroupInfo;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.text.InvalidInput;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -34,6 +36,7 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.PublishService;
 import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.web.rest.ApiCall;
+import org.carrel.web.rest.NotFoundErrors;
 import org.carrel.web.rest.RestApi;
 import org.carrel.web.rest.Route;
 import org.carrel.web.rest.Route.Parameter.Type;
@@ -255,7 +258,7 @@ public record PublishedResources(
                     resolveUsers(request.users(), old.users()),
                     groups == null ? old.groups() : Set.copyOf(nullsToEmpty(groups)));
         } catch (IllegalArgumentException invalid) {
-            throw call.refuse(400, String.valueOf(invalid.getMessage()));
+            throw call.refuse(400, Message.from(invalid));
         }
         Boolean visitors = request.visitors();
         if (Boolean.TRUE.equals(visitors)) {
@@ -281,8 +284,10 @@ public record PublishedResources(
                 .limit(MAX_LISTED_USERS)
                 .collect(Collectors.joining(", "));
         if (!unknown.isEmpty())
-            throw new IllegalArgumentException("user not found: " + unknown
-                    + "; to give access to users who have never signed in, add their group instead");
+            throw new InvalidInput(NotFoundErrors.unknownUsers(unknown)
+                    .then(Message.of(
+                            "user.add-group",
+                            "to give access to users who have never signed in, add their group instead")));
         return names.stream().flatMap(name -> UserId.ofTyped(name).stream()).collect(Collectors.toSet());
     }
 

@@ -40,7 +40,7 @@ public final class PublishedRoutes {
             try {
                 return resource.answer(call);
             } catch (PublishRefusal refusal) {
-                throw call.refuse(refusal.status(), refusal.reason());
+                throw call.refuse(refusal.status(), refusal.message());
             }
         };
     }

@@ -29,6 +29,7 @@ import org.carrel.base.Threads;
 import org.carrel.cli.Formatting;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.AccountFiles;
 import org.slf4j.Logger;
@@ -162,9 +163,15 @@ public final class DiskMonitor implements AlertSource, AutoCloseable {
     /// `End.Idle` stands for any stop by a policy, and earlier Carrel versions can read it.
     private static End reason(Owner home, long limitBytes) {
         if (home.is(Owner.Role.STORAGE))
-            return new End.Idle("a group folder kept growing beyond its disk quota of " + Formatting.bytes(limitBytes));
-        return new End.Idle("the home directory kept growing beyond its disk quota of " + Formatting.bytes(limitBytes)
-                + "; delete files in My files");
+            return End.Idle.because(Message.of(
+                    "end.folder-quota",
+                    "a group folder kept growing beyond its disk quota of {size}",
+                    Formatting.bytes(limitBytes)));
+        return End.Idle.because(Message.of(
+                        "end.home-quota",
+                        "the home directory kept growing beyond its disk quota of {size}",
+                        Formatting.bytes(limitBytes))
+                .then(Message.of("end.delete-files", "delete files in My files")));
     }
 
     @Override

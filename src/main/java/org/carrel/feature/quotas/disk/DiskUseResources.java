@@ -11,6 +11,7 @@ import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.rest.ApiCall;
+import org.carrel.web.rest.NotFoundErrors;
 import org.carrel.web.rest.Route;
 
 /// Provides the REST endpoints that show administrators how much disk space each user occupies.
@@ -43,7 +44,7 @@ public record DiskUseResources(DiskUseService use, HomeMeter meter, Supplier<Set
 
     private Answer measure(ApiCall call) throws InterruptedException {
         UserId user = call.parseUser(call.pathParameter("user"));
-        if (!users.get().contains(user)) throw call.refuse(404, "user not found: " + user);
+        if (!users.get().contains(user)) throw NotFoundErrors.userNotFound(call, user);
         try {
             meter.measure(user);
         } catch (IOException failed) {

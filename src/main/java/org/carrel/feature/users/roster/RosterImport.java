@@ -87,7 +87,7 @@ public final class RosterImport {
                 users.profiles().set(user.id(), step.profile());
                 yield step;
             }
-            case UserService.Outcome.Refused(var reason) -> step.skipped(reason);
+            case UserService.Outcome.Refused(var reason) -> step.skipped(reason.text());
             case UserService.Outcome.Unknown() -> step.skipped("this user was removed during the import");
         };
     }

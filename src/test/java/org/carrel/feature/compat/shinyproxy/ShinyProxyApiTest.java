@@ -29,6 +29,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -117,7 +118,7 @@ class ShinyProxyApiTest {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Answer.Whole> answer = threads.submit(() -> send(as(JACK, "GET", "/app_direct/01_hello/")));
             Await.until("a session", () -> fixture.agent.current().sessions().size() == 1);
-            fixture.agent.end(onlySession().id(), new End.Failed("no package called shiny", List.of()));
+            fixture.agent.end(onlySession().id(), new End.Failed(Message.plain("no package called shiny"), List.of()));
             assertThat(answer.get(60, TimeUnit.SECONDS).status()).isEqualTo(500);
             assertThat(text(answer.get()))
                     .contains("Failed to start app 01_hello")

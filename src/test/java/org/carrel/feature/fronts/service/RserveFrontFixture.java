@@ -27,6 +27,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionState.Ready;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.root.Directories;
@@ -82,7 +83,8 @@ final class RserveFrontFixture implements AutoCloseable {
         run = Files.createTempDirectory(Path.of("/tmp"), "cr");
         launcher = ProcessLauncher.ofOneUid(Directories.below(state, run));
         app = app(kind, perNode, rules);
-        appCatalog = () -> List.of(new AppCatalog.Entry(app, kind.startProblem(app)));
+        appCatalog =
+                () -> List.of(new AppCatalog.Entry(app, kind.startProblem(app).map(Message::plain)));
         AgentSettings settings = AgentSettings.of(
                 new NodeName("n1"),
                 "test",
@@ -117,7 +119,7 @@ final class RserveFrontFixture implements AutoCloseable {
                 Optional.empty());
         App same = app(kind, 1, rules);
         Fronts other = new Fronts(
-                () -> List.of(new AppCatalog.Entry(same, kind.startProblem(same))),
+                () -> List.of(new AppCatalog.Entry(same, kind.startProblem(same).map(Message::plain))),
                 _ -> true,
                 agent,
                 agent,

@@ -31,6 +31,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.service.HomeService.Answer;
@@ -141,7 +142,7 @@ class HomeMoveTest {
         assertThat(n2.home().resolve("run.sh").toFile().canExecute()).isTrue();
         assertThat(n1.homes.registry().all()).isEqualTo(n2.homes.registry().all());
         assertThat(n1.homes.registry().all().of(ADA)).contains(n2.name);
-        assertThat(n1.homes.homeProblem(NOTEBOOK).orElseThrow()).contains("is on n2");
+        assertThat(n1.homes.homeProblem(NOTEBOOK).orElseThrow().text()).contains("is on n2");
         // Neither node deletes any files.
         assertThat(n1.home()).doesNotExist();
         assertThat(aside(n1).resolve("a directory/ü/big")).hasBinaryContent(big);
@@ -156,7 +157,7 @@ class HomeMoveTest {
         n2.homes.registry().merge(n1.homes.registry().all());
         n2.homeService.fetch(ADA, true);
         assertThat(awaitMove(n2).state()).isEqualTo(Move.State.DONE);
-        assertThat(n2.homes.homeProblem(NOTEBOOK)).isEmpty();
+        assertThat(n2.homes.homeProblem(NOTEBOOK).map(Message::text)).isEmpty();
     }
 
     @Test
@@ -178,7 +179,7 @@ class HomeMoveTest {
         assertThat(n2.home().resolve("of before")).hasContent("kept");
         assertThat(n1.homes.registry().all().of(ADA)).contains(n1.name);
 
-        assertThat(n1.homes.homeProblem(NOTEBOOK))
+        assertThat(n1.homes.homeProblem(NOTEBOOK).map(Message::text))
                 .as("the user can work again at once")
                 .isEmpty();
 
@@ -236,7 +237,7 @@ class HomeMoveTest {
         assertThat(awaitMove(n2).reason())
                 .contains("notebook \"default\" on n1")
                 .contains("stop them first");
-        assertThat(n1.homes.homeProblem(NOTEBOOK)).isEmpty();
+        assertThat(n1.homes.homeProblem(NOTEBOOK).map(Message::text)).isEmpty();
     }
 
     @Test
@@ -245,7 +246,7 @@ class HomeMoveTest {
         n2.homes.registry().merge(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(new NodeName("n9"), 4)));
         assertThat(n2.homeService.fetch(ADA, true)).isInstanceOf(Answer.Done.class);
         assertThat(awaitMove(n2).state()).isEqualTo(Move.State.FAILED);
-        assertThat(n2.homes.homeProblem(NOTEBOOK)).isPresent();
+        assertThat(n2.homes.homeProblem(NOTEBOOK).map(Message::text)).isPresent();
         // A session on the lost node cannot be stopped.
         OtherNode n9 = TestMembers.unreachable(
                 9,

@@ -14,6 +14,7 @@ import java.util.List;
 import org.carrel.domain.home.HomeLabel;
 import org.carrel.domain.home.StoredCopy.Kind;
 import org.carrel.domain.placement.HomeLocations;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
 import org.carrel.feature.homes.service.HomeService.Answer;
@@ -63,7 +64,7 @@ class HomeRecoveryTest {
         lab.syncNodes();
         n1.round();
         assertThat(n1.homes.awaitChecked(NOTEBOOK)).isTrue();
-        assertThat(n1.homes.homeProblem(NOTEBOOK).orElseThrow()).contains("is on " + holder.name);
+        assertThat(n1.homes.homeProblem(NOTEBOOK).orElseThrow().text()).contains("is on " + holder.name);
         assertThat(n1.problems()).singleElement().asString().contains("ada", "recovered from the replica");
         lab.settle();
         assertThat(lab.filesOf(ADA)).containsExactly("thesis=dear");
@@ -193,7 +194,8 @@ class HomeRecoveryTest {
         Machine holder = replicated("thesis", "tuesday");
         assertThat(holder.replicas.receive(new ReplicaService.Offer(ADA, monday, false), n1.id))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class, no -> assertThat(no.reason()).contains("is newer"));
+                        Answer.Refused.class,
+                        no -> assertThat(no.reason().text()).contains("is newer"));
     }
 
     @Test
@@ -202,7 +204,7 @@ class HomeRecoveryTest {
         n1 = n1.replaceDisk();
         lab.cutOff(holder);
         lab.settle();
-        assertThat(n1.homes.homeProblem(NOTEBOOK).orElseThrow()).contains("is missing on n1");
+        assertThat(n1.homes.homeProblem(NOTEBOOK).orElseThrow().text()).contains("is missing on n1");
         assertThat(n1.problems()).singleElement().asString().contains("ada", "not responding");
         assertThat(lab.other(n1, holder).move(true).reason()).contains("is missing on n1");
 
@@ -219,7 +221,7 @@ class HomeRecoveryTest {
         lab.settle();
         assertThat(n1.move(false).reason()).isEmpty();
         lab.settle();
-        assertThat(n1.homes.homeProblem(NOTEBOOK)).isEmpty();
+        assertThat(n1.homes.homeProblem(NOTEBOOK).map(Message::text)).isEmpty();
         n1.writeInSession("new", "meanwhile");
         lab.settle();
 
@@ -235,7 +237,7 @@ class HomeRecoveryTest {
         n1 = n1.replaceDisk();
         lab.settle();
         assertThat(n1.problems()).containsExactly("the files of ada are missing on n1 and have no replica");
-        assertThat(n1.homes.homeProblem(NOTEBOOK)).isEmpty();
+        assertThat(n1.homes.homeProblem(NOTEBOOK).map(Message::text)).isEmpty();
 
         assertThat(n1.move(false).reason()).isEmpty();
         lab.settle();
@@ -249,7 +251,7 @@ class HomeRecoveryTest {
         n1.homes.recordStart(NOTEBOOK);
         lab.settle();
         assertThat(n1.problems()).isEmpty();
-        assertThat(n1.homes.homeProblem(NOTEBOOK)).isEmpty();
+        assertThat(n1.homes.homeProblem(NOTEBOOK).map(Message::text)).isEmpty();
     }
 
     @Test
@@ -322,7 +324,8 @@ class HomeRecoveryTest {
         lab.node(3).writeInSession("thesis", "dear");
         assertThat(n1.homeService.fetch(ADA, true))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class, no -> assertThat(no.reason()).contains("n3, which is not responding"));
+                        Answer.Refused.class,
+                        no -> assertThat(no.reason().text()).contains("n3, which is not responding"));
         assertThat(n1.registry.of(ADA)).isEmpty();
     }
 

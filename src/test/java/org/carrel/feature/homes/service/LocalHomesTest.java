@@ -13,6 +13,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.placement.HomeLocation;
 import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.MemoryDisk;
@@ -57,8 +58,8 @@ class LocalHomesTest {
         open(N1, false).registry().merge(HomeLocations.EMPTY.with(ADA, new HomeLocations.Entry(N2, 3)));
         LocalHomes again = open(N1, false);
         assertThat(again.of(NOTEBOOK)).isEqualTo(new HomeLocation.Local(Optional.of(N2)));
-        assertThat(again.homeProblem(NOTEBOOK).orElseThrow()).contains("the home directory of ada is on n2");
-        assertThat(again.homeProblem(PLOT)).isEmpty();
+        assertThat(again.homeProblem(NOTEBOOK).orElseThrow().text()).contains("the home directory of ada is on n2");
+        assertThat(again.homeProblem(PLOT).map(Message::text)).isEmpty();
     }
 
     @Test
@@ -93,11 +94,11 @@ class LocalHomesTest {
     void no_session_with_files_starts_while_the_home_is_being_moved() throws Exception {
         LocalHomes homes = open(N1, false);
         homes.recordStart(NOTEBOOK);
-        assertThat(homes.close(ADA, "it is being moved to n2")).isTrue();
-        assertThat(homes.close(ADA, "it is being recovered")).isFalse();
-        assertThat(homes.homeProblem(NOTEBOOK).orElseThrow()).contains("being moved to n2");
-        assertThat(homes.homeProblem(PLOT)).isEmpty();
+        assertThat(homes.close(ADA, Message.plain("it is being moved to n2"))).isTrue();
+        assertThat(homes.close(ADA, Message.plain("it is being recovered"))).isFalse();
+        assertThat(homes.homeProblem(NOTEBOOK).orElseThrow().text()).contains("being moved to n2");
+        assertThat(homes.homeProblem(PLOT).map(Message::text)).isEmpty();
         homes.reopen(ADA);
-        assertThat(homes.homeProblem(NOTEBOOK)).isEmpty();
+        assertThat(homes.homeProblem(NOTEBOOK).map(Message::text)).isEmpty();
     }
 }

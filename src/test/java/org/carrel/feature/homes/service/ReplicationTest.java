@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.carrel.base.Alert;
 import org.carrel.base.AlertSource;
 import org.carrel.domain.home.HomeLabel;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.homes.api.HomeAdditions;
 import org.carrel.feature.homes.service.HomeClusterFixture.Machine;
@@ -84,13 +85,14 @@ class ReplicationTest {
                 .containsExactly(n1.name, lab.clock.instant(), "");
         assertThat(second.replicas.restore(ADA))
                 .isInstanceOfSatisfying(
-                        Answer.Refused.class, no -> assertThat(no.reason()).contains("which is reachable"));
+                        Answer.Refused.class,
+                        no -> assertThat(no.reason().text()).contains("which is reachable"));
 
         n1.writeInSession("note", "written just before the end");
         lab.cutOff(n1);
         assertThat(second.replicas.restore(ADA)).isInstanceOf(Answer.Done.class);
         assertThat(second.home().resolve("large")).hasBinaryContent(large);
-        assertThat(second.homes.homeProblem(NOTEBOOK)).isEmpty();
+        assertThat(second.homes.homeProblem(NOTEBOOK).map(Message::text)).isEmpty();
 
         lab.reconnect(n1);
         assertThat(n1.registry.of(ADA)).contains(second.name);

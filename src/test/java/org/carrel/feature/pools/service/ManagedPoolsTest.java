@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.SlotState;
 import org.carrel.feature.pools.service.Pools.Wanted;
@@ -67,7 +68,7 @@ class ManagedPoolsTest {
             fixture.acquire("ada");
             fixture.acquire("ben");
             assertThat(fixture.request(fixture.pools(), "cleo"))
-                    .isEqualTo(new Wanted.Waiting(1, "all 2 machines in the pool are in use"));
+                    .isEqualTo(new Wanted.Waiting(1, Message.plain("all 2 machines in the pool are in use")));
             assertThat(fixture.request(fixture.pools(), "dan"))
                     .isInstanceOfSatisfying(
                             Wanted.Waiting.class,
@@ -392,7 +393,7 @@ class ManagedPoolsTest {
                     TIMEOUT,
                     () -> fixture.ec2.running().equals(List.of(fixture.machine(ada))));
             assertThat(fixture.request(fixture.pools(), "ben"))
-                    .isEqualTo(new Wanted.Waiting(1, "this pool is no longer assigning machines"));
+                    .isEqualTo(new Wanted.Waiting(1, Message.plain("this pool is no longer assigning machines")));
             assertThat(ManagedPoolFixture.id(fixture.acquire("ada"))).isEqualTo(ManagedPoolFixture.id(ada));
             fixture.pools().retire(ManagedPoolFixture.POOL, ada.number(), false);
             fixture.advance(Duration.ofMinutes(1));

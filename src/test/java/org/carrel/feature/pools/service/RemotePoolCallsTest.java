@@ -14,6 +14,7 @@ import java.util.Optional;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.machine.Generation;
 import org.carrel.domain.machine.SlotToken;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.pools.model.SlotState;
 import org.carrel.feature.pools.service.Pools.Wanted;
@@ -49,7 +50,7 @@ class RemotePoolCallsTest {
             remote.requestMachine("lab", new UserId("ben"));
             remote.resize("lab", Optional.of(0), Optional.empty());
             assertThat(remote.requestMachine("lab", new UserId("cleo")))
-                    .isEqualTo(new Wanted.Waiting(1, "all machines are in use"));
+                    .isEqualTo(new Wanted.Waiting(1, Message.plain("all machines are in use")));
             remote.drain("lab", true);
             remote.releaseMachine("lab", ADA);
             assertThat(remote.all()).isEqualTo(local.all());
@@ -75,7 +76,7 @@ class RemotePoolCallsTest {
                 new SlotState.Ready(token, now),
                 new SlotState.Offered(token, ADA, now),
                 new SlotState.Assigned(token, ADA, now, new IdleVerdict.Keep("never", Instant.MAX)),
-                new SlotState.Assigned(token, ADA, now, new IdleVerdict.Stop("unused")),
+                new SlotState.Assigned(token, ADA, now, new IdleVerdict.Stop(Message.plain("unused"))),
                 new SlotState.Draining(token, Optional.of(ADA), "gone", Duration.ofMinutes(1), false, now),
                 new SlotState.Terminating(token, "it ends", Instant.MIN),
                 new SlotState.Stopped(token));

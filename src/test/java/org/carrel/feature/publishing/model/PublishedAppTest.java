@@ -17,6 +17,7 @@ import org.carrel.domain.Digest;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.accounts.ListedAccounts;
 import org.carrel.feature.publishing.model.Deployment.Outcome;
@@ -240,7 +241,7 @@ class PublishedAppTest {
                 .with(deployment)
                 .ended(
                         deployment,
-                        new Outcome(state, "", Optional.empty()),
+                        new Outcome(state, Message.EMPTY, Optional.empty()),
                         Optional.of(RELEASE).filter(_ -> state == State.SUCCEEDED)));
     }
 }

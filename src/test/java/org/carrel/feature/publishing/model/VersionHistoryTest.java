@@ -19,6 +19,7 @@ import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.Digest;
 import org.carrel.domain.machine.NodeId;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.Deployment.Outcome;
@@ -136,7 +137,7 @@ class VersionHistoryTest {
         State state = anyOf(List.of(State.SUCCEEDED, State.SUCCEEDED, State.FAILED, State.ABANDONED), random);
         return history.ended(
                 anyOf(history.deployments(), random),
-                new Outcome(state, "", Optional.empty()),
+                new Outcome(state, Message.EMPTY, Optional.empty()),
                 Optional.of(RELEASE).filter(_ -> state == State.SUCCEEDED));
     }
 

@@ -40,6 +40,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
 import org.carrel.domain.session.Workload;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.content.ApiLoads;
 import org.carrel.session.StartResult;
 import org.carrel.support.TestClock;
@@ -152,7 +153,7 @@ class CoordinatorTest implements ApiProcessControl, Views {
         apis = api("two", 1);
         assertThat(runningAfter(60)).containsExactly(A);
         assertThat(gateways.getLast().startProblem(GUID))
-                .contains(new ScalingPeer.StartProblem("the process exited with status 1", false));
+                .contains(new ScalingPeer.StartProblem("the process exited with status 1", false, End.Exited.how(1)));
     }
 
     @Test
@@ -197,7 +198,8 @@ class CoordinatorTest implements ApiProcessControl, Views {
         runningAfter(2);
         apis = apiWithMemory(3, 1);
         assertThat(runningAfter(30)).containsExactly(A);
-        assertThat(gateways.getLast().startProblem(GUID)).contains(new ScalingPeer.StartProblem("no memory", false));
+        assertThat(gateways.getLast().startProblem(GUID))
+                .contains(new ScalingPeer.StartProblem("no memory", false, null));
     }
 
     @Test
@@ -288,7 +290,8 @@ class CoordinatorTest implements ApiProcessControl, Views {
                 .filter(it -> it.getValue().fits(api.app().demand()))
                 .map(Map.Entry::getKey)
                 .min(Comparator.comparing(NodeName::value));
-        if (node.isEmpty()) return CompletableFuture.completedFuture(new StartResult.Full("no memory", Duration.ZERO));
+        if (node.isEmpty())
+            return CompletableFuture.completedFuture(new StartResult.Full(Message.plain("no memory"), Duration.ZERO));
         Session session = new Session(
                         ScalingPlanTest.id('a' + sessions.size()),
                         ServiceKeys.ofApiProcess(APP.id(), api.fingerprint(), sessions.size()),

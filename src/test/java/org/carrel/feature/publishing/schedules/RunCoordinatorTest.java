@@ -7,6 +7,7 @@ import static org.carrel.support.FakePublishing.GUID;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
@@ -303,7 +304,7 @@ class RunCoordinatorTest {
         cluster.pass(2);
         first.isUp = false;
         // The second gateway takes over before it receives this record.
-        third.schedules.runs().stop(GUID, third.runs().getFirst(), "no longer wanted");
+        third.schedules.runs().stop(GUID, third.runs().getFirst(), Message.plain("no longer wanted"));
         cluster.pass(45);
         assertThat(cluster.executions).hasSize(1);
         assertThat(firstError()).isEqualTo("no longer wanted");

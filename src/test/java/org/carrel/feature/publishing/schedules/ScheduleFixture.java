@@ -18,6 +18,7 @@ import org.carrel.base.archive.ArchiveStore;
 import org.carrel.cluster.claim.ClusterJob;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunResult;
@@ -35,7 +36,7 @@ public final class ScheduleFixture {
     public static final String DAILY = "{\"frequency\":\"daily\",\"time\":\"07:30\",\"zone\":\"Europe/Paris\"}";
     public static final Run FINISHED_RUN = Run.of(
                     Instant.EPOCH, Optional.empty(), 101, Run.Claim.by(new NodeName("n1"), Instant.EPOCH))
-            .with(RunResult.failure(Instant.EPOCH, "no data"));
+            .with(RunResult.failure(Instant.EPOCH, Message.plain("no data")));
 
     final TestClock clock = new TestClock();
     final FakePublishing publishing = new FakePublishing("rmd-static");
@@ -191,7 +192,7 @@ public final class ScheduleFixture {
 
         @Override
         public void cancel(String job) {
-            jobs.replace(job, RunResult.failure(clock.instant(), "stopped"));
+            jobs.replace(job, RunResult.failure(clock.instant(), Message.plain("stopped")));
         }
     }
 }

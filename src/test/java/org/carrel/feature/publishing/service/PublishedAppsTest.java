@@ -33,6 +33,7 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionState;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.courses.Courses;
 import org.carrel.feature.publishing.details.DetailsFixture;
@@ -117,7 +118,8 @@ class PublishedAppsTest {
                         .catalog
                         .find(key("ada", "version-2"))
                         .orElseThrow()
-                        .problem())
+                        .problem()
+                        .map(Message::text))
                 .get()
                 .asString()
                 .contains("only the app's owners");
@@ -230,7 +232,7 @@ class PublishedAppsTest {
                         .orElseThrow()
                         .problem()
                         .isPresent());
-        assertThat(lab.node(1).catalog.find(TIDES).orElseThrow().problem())
+        assertThat(lab.node(1).catalog.find(TIDES).orElseThrow().problem().map(Message::text))
                 .as("others run it")
                 .isEmpty();
 

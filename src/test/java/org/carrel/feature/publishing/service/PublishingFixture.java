@@ -49,6 +49,7 @@ import org.carrel.domain.node.Metadata;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
@@ -267,7 +268,9 @@ final class PublishingFixture implements AutoCloseable {
                 else
                     agent.end(
                             id,
-                            new End.Failed("it ended", List.of("Error in eval() :", "  " + code, "Execution halted")));
+                            new End.Failed(
+                                    Message.plain("it ended"),
+                                    List.of("Error in eval() :", "  " + code, "Execution halted")));
             } catch (IOException unreadable) {
                 throw new UncheckedIOException(unreadable);
             }

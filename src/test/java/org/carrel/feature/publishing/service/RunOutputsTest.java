@@ -47,6 +47,7 @@ import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -252,8 +253,10 @@ class RunOutputsTest {
         assertThat(shown()).isEqualTo("two");
         assertThat(Path.of(entry("ada", "default").app().environment().get("CARREL_OUTPUT")))
                 .doesNotExist();
-        assertThat(entry("ada", "output-" + tuesday.id()).problem()).isPresent();
-        assertThat(entry("ben", "output-" + tuesday.id()).problem()).isEmpty();
+        assertThat(entry("ada", "output-" + tuesday.id()).problem().map(Message::text))
+                .isPresent();
+        assertThat(entry("ben", "output-" + tuesday.id()).problem().map(Message::text))
+                .isEmpty();
         Reports reports = new Reports(gateway.appStore, runs, outputs, false);
         assertThat(reports.outputs(asker("ada").who(), app())).isEmpty();
         assertThat(reports.find(asker("eve").who(), guid)).isEmpty();
@@ -316,7 +319,7 @@ class RunOutputsTest {
         var ofOtherGateway = new RunHistory(List.of(leak.with(leak.claim().takenOverBy(new NodeName("n1")))));
         assertThat(ofOtherGateway.merged(runs.of(guid))).isEqualTo(runs.of(guid));
         assertThat(shown()).isEqualTo("monday");
-        assertThat(entry("ben", "output-" + id).problem()).isPresent();
+        assertThat(entry("ben", "output-" + id).problem().map(Message::text)).isPresent();
         awaitLinked("monday");
         await(() -> !isLive(session));
 

@@ -32,6 +32,7 @@ import org.carrel.domain.session.SessionState.Starting;
 import org.carrel.domain.session.Sleep;
 import org.carrel.domain.session.Workload;
 import org.carrel.domain.sharing.Sharing;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
@@ -183,7 +184,7 @@ class SessionPeriodsTest {
         observed(0, 1, 90, 0);
         sample(100, new Ready(WORKLOAD));
         opened = at(5000); // The node restarts after an outage.
-        sample(5001, new Ended(new End.Lost("its program was gone"), at(5000)));
+        sample(5001, new Ended(End.Lost.because(Message.plain("its program was gone")), at(5000)));
         assertThat(recordedPeriods()).containsExactly("ada booting 1", "ada used 99");
     }
 
