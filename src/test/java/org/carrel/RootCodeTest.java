@@ -57,7 +57,7 @@ class RootCodeTest {
         List<String> listed = SHARED_CLASSES
                 .lines()
                 .map(line -> line.split(":? "))
-                .flatMap(words -> Stream.of(words).skip(1).map(name -> words[0] + "/" + name))
+                .flatMap(names -> Stream.of(names).skip(1).map(name -> names[0] + "/" + name))
                 .toList();
         assertThat(starter.classes)
                 .filteredOn(name -> !name.matches("launch/(root|protocol)/.*"))
