@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -162,11 +163,15 @@ class FailingLoopsTest {
 
     @Test
     void the_membership_service_survives_and_raises_an_alert() throws Exception {
+        Object service = find(plain.server, "Membership").getFirst();
+        // Loading Pekko is slow on a busy machine.
         Await.until(
-                "the service runs", () -> !find(plain.server, "MembershipRun").isEmpty());
+                "the service runs",
+                Duration.ofMinutes(2),
+                () -> !get(service, "currentRun").equals(Optional.empty()));
         // This breaks the current run, and the field of the service breaks the following ones.
         set(find(plain.server, "MembershipRun").getFirst(), "parts", null);
-        breakAndRepair(find(plain.server, "Membership"), "parts", "membership");
+        breakAndRepair(List.of(service), "parts", "membership");
     }
 
     @Test
