@@ -35,6 +35,7 @@ public final class ChildProgram {
     private String name;
     private Optional<String> input = Optional.empty();
     private int maxOutputBytes = DEFAULT_MAX_OUTPUT_BYTES;
+    private Consumer<ProcessHandle> stop = ChildProgram::killTree;
 
     /// @param output the start of the standard output, or an empty string if the output was sent elsewhere
     /// @param errors the start of the standard error
@@ -129,6 +130,12 @@ public final class ChildProgram {
         return this;
     }
 
+    /// Replaces the kill with a SIGTERM to the program alone. Use this if killing a descendant would do damage.
+    public ChildProgram stopGracefully() {
+        stop = ProcessHandle::destroy;
+        return this;
+    }
+
     /// @throws ChildTimeoutException if the program did not exit in time
     public Result run(Duration timeout) throws IOException, InterruptedException {
         LimitedBuffer output = new LimitedBuffer(maxOutputBytes);
@@ -172,7 +179,7 @@ public final class ChildProgram {
             }
         } finally {
             // The JDK closes the pipes when the process has exited.
-            if (process.isAlive()) killTree(process.toHandle());
+            if (process.isAlive()) stop.accept(process.toHandle());
         }
     }
 

@@ -107,6 +107,8 @@ public record SystemPackages(Tools tools, Consumer<String> output) {
                 int status = ChildProgram.of(command)
                         .variable("DEBIAN_FRONTEND", "noninteractive")
                         .mergeErrors()
+                        // Killing dpkg would leave packages half installed.
+                        .stopGracefully()
                         .streamLines(timeout, line -> {
                             last.addLast(line);
                             if (last.size() > LAST_LINES) last.removeFirst();

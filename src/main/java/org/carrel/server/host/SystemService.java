@@ -150,6 +150,8 @@ public final class SystemService {
             return ChildProgram.isolated(command)
                     .variable("PATH", PATH)
                     .mergeErrors()
+                    // The service itself can be a descendant of its init script.
+                    .stopGracefully()
                     .maxOutputBytes(MAX_OUTPUT_BYTES)
                     .run(TIMEOUT);
         } catch (ChildTimeoutException late) {
