@@ -73,7 +73,7 @@ class GroupFoldersTest {
         folders:
           work: {groups: [lab], writable: true, node: n1}
           unshared: {groups: [lab], writable: true}
-          data: {groups: [lab]}
+          data: {groups: [lab], size: 1M}
         """.formatted(
                         "kind: web, memory: 64M, command: [/usr/bin/python3, " + app + ", '{socket}']"));
         first = cluster.nodes().getFirst();
@@ -150,6 +150,8 @@ class GroupFoldersTest {
         assertThat(ada.run("touch $CARREL_GROUP_FOLDERS/data/new")).contains("Permission denied");
         assertThat(sessions.get(1).run("ls $CARREL_GROUP_FOLDERS")).isEqualTo("data");
 
+        Files.write(Files.createDirectory(directory.resolve("large")).resolve("zeros"), new byte[2 << 20]);
+        assertThat(upload("large", "--yes").output()).contains("1 MiB", "folders.data.size");
         cluster.nodes().getLast().kill9();
         assertThat(upload("unconfirmed").output()).contains("--yes");
         assertThat(upload("second", "--yes").status()).isZero();

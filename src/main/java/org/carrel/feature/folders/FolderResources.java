@@ -124,7 +124,7 @@ public record FolderResources(
     }
 
     private FolderContent.Archive store(ApiCall call, FolderSettings folder) throws IOException {
-        long maxBytes = defaultLimit.bytes();
+        long maxBytes = folder.maxBytes().orElse(defaultLimit.bytes());
         String tooLarge = "an upload can have at most " + TarArchive.MAX_ENTRIES + " files and " + (maxBytes >> 20)
                 + " MiB; remove files, or ask an administrator to raise folders." + folder.name() + ".size";
         try {

@@ -13,12 +13,14 @@ import org.carrel.launch.GroupFolder;
 /// @param uploaders the users, besides administrators, who may replace the content of a read-only folder
 /// @param node the only node that has this writable folder
 /// @param protect whether a writable folder is copied like a home. By default, only a new folder is
+/// @param maxBytes the size limit of an upload, or empty for the default
 public record FolderSettings(
         GroupFolder folder,
         Set<String> groups,
         Set<UserId> uploaders,
         Optional<NodeName> node,
-        Optional<Boolean> protect) {
+        Optional<Boolean> protect,
+        Optional<Long> maxBytes) {
     String name() {
         return folder.name();
     }
@@ -40,6 +42,6 @@ public record FolderSettings(
 
     /// Leaves uploads to administrators if this entry is outdated.
     FolderSettings restrictedBy(OutdatedSettings outdated) {
-        return isOutdated(outdated) ? new FolderSettings(folder, groups, Set.of(), node, protect) : this;
+        return isOutdated(outdated) ? new FolderSettings(folder, groups, Set.of(), node, protect, maxBytes) : this;
     }
 }

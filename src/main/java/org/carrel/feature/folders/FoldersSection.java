@@ -4,6 +4,7 @@ import static org.carrel.base.yaml.ValueType.flag;
 import static org.carrel.base.yaml.ValueType.listOf;
 import static org.carrel.base.yaml.ValueType.namedSections;
 import static org.carrel.base.yaml.ValueType.parsedBy;
+import static org.carrel.base.yaml.ValueType.size;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Set;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.Setting;
 import org.carrel.base.yaml.SettingScope;
+import org.carrel.cluster.content.ContentArea;
 import org.carrel.config.AppReader;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsCheck;
@@ -43,6 +45,9 @@ public final class FoldersSection extends SettingsSection<List<FolderSettings>> 
     private static final Setting<List<UserId>> UPLOADERS = FOLDERS.declare(
                     "uploaders", listOf(parsedBy(AppReader::user)))
             .help("The users, besides administrators, who can replace the content of a read-only folder.");
+    private static final Setting<Long> SIZE = FOLDERS.declare("size", size(1L << 20, ContentArea.ARCHIVES.maxBytes()))
+            .describeDefault("`publishing.size`, or `2G`")
+            .help("The maximum size of an upload to a read-only folder, both packed and unpacked.");
     private static final Setting<NodeName> NODE = FOLDERS.declare("node", parsedBy(NodeName::new))
             .help("The only node that has this writable folder. Sessions on other nodes do not get it. If you"
                     + " change the node, Carrel moves a protected folder there as soon as no session uses it.");
@@ -81,10 +86,11 @@ public final class FoldersSection extends SettingsSection<List<FolderSettings>> 
                 Set.copyOf(section.get(GROUPS)),
                 Set.copyOf(section.get(UPLOADERS)),
                 section.find(NODE),
-                section.find(PROTECT));
+                section.find(PROTECT),
+                section.find(SIZE));
         section.rejectUnknownKeys();
         if (!section.has(GROUPS)) section.error(GROUPS, "is missing; list the groups that share the folder");
-        if (read.folder().writable()) section.forbid(List.of(UPLOADERS), "applies only to read-only folders");
+        if (read.folder().writable()) section.forbid(List.of(UPLOADERS, SIZE), "applies only to read-only folders");
         else section.forbid(List.of(NODE, PROTECT), "applies only to writable folders");
         return read;
     }

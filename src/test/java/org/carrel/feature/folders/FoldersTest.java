@@ -10,12 +10,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.ApiProtocol;
+import org.carrel.base.Closer;
+import org.carrel.cluster.content.ArchiveLimit;
 import org.carrel.config.OutdatedSettings;
+import org.carrel.config.SettingsFixture;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.launch.GroupFolder;
+import org.carrel.server.OpenedNode;
 import org.carrel.support.ManySessions;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.TarGz;
@@ -26,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FoldersTest {
     private static final GroupFolder LAB = new GroupFolder("lab", true);
-    private static final List<FolderSettings> SETTINGS =
-            List.of(new FolderSettings(LAB, Set.of("lab"), Set.of(), Optional.empty(), Optional.empty()));
+    private static final List<FolderSettings> SETTINGS = List.of(
+            new FolderSettings(LAB, Set.of("lab"), Set.of(), Optional.empty(), Optional.empty(), Optional.empty()));
     private static final Session SESSION = ManySessions.live(1, "ada", "n1");
     private static final UserStatus MEMBER = new UserStatus.Active(Set.of("lab"));
     private final RestApiFixture fixture = new RestApiFixture();
@@ -61,6 +65,16 @@ class FoldersTest {
         assertThat(fixture.folderContents.all()).isEmpty();
         assertThat(upload("data", "a", "ada")).isEqualTo(202);
         assertThat(upload("data", "b", "root", "admin")).isEqualTo(202);
+    }
+
+    @Test
+    void the_default_size_limit_is_that_of_publishing() throws Exception {
+        var file = new SettingsFixture(directory)
+                .file("{run-directory: run, node: {docker: {socket: none.sock}}, publishing: {size: 5G}}");
+        try (Closer closer = new Closer()) {
+            assertThat(OpenedNode.open(file, closer).extensions.find(ArchiveLimit.class))
+                    .contains(new ArchiveLimit(5L << 30));
+        }
     }
 
     private int delete(String folder, String user, String... groups) throws Exception {

@@ -260,11 +260,13 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                                         Set.of("stats"),
                                         Set.of(new UserId("ada")),
                                         Optional.empty(),
+                                        Optional.empty(),
                                         Optional.empty()),
                                 new FolderSettings(
                                         new GroupFolder("lab", true),
                                         Set.of("stats"),
                                         Set.of(),
+                                        Optional.empty(),
                                         Optional.empty(),
                                         Optional.empty())),
                         folderContents,
