@@ -210,7 +210,7 @@ class DockerLauncherTest extends LauncherContract<DockerLauncher> {
     private MemoryCounters awaitKill(Handle handle, int count, MemoryCounters before) throws Exception {
         Await.until("the kill is counted", () -> launcher.memoryCounters(handle).kills() >= count);
         MemoryCounters counters = launcher.memoryCounters(handle);
-        assertThat(counters.explainKill(List.of(before), Instant.EPOCH).cause())
+        assertThat(counters.explainKill(List.of(before), Instant.EPOCH).cause().text())
                 .isEqualTo("it reached its limit of 32 MiB");
         return counters;
     }

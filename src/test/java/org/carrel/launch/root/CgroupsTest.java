@@ -87,7 +87,8 @@ class CgroupsTest {
             MemoryCounters counters = launcher.memoryCounters(handle);
             launcher.clean(id, handle);
             assertThat(counters.explainKill(List.of(MemoryCounters.NONE), Instant.EPOCH)
-                            .cause())
+                            .cause()
+                            .text())
                     .isEqualTo("all sessions together reached their limit of 32 MiB");
         } finally {
             Files.delete(all.resolve("carrel"));
