@@ -180,10 +180,19 @@ class BackAndForthTest {
             for (Path file : all.toList()) {
                 String name = state.relativize(file).toString();
                 if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && !name.matches(VOLATILE))
-                    files.put(name, Files.readString(file, StandardCharsets.ISO_8859_1));
+                    files.put(name, content(file));
             }
         }
         return files;
+    }
+
+    /// A store may compact its log, so only the last line for each key counts.
+    private static String content(Path file) throws IOException {
+        if (!file.toString().matches(".*/store/[^/]+\\.jsonl"))
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        Map<String, String> records = new TreeMap<>();
+        for (String line : Files.readAllLines(file)) records.put(line.split(",\"value\":", 2)[0], line);
+        return String.join("\n", records.values());
     }
 
     private static CommandResult printed(String what, CommandResult result) {
