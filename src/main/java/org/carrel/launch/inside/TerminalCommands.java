@@ -63,7 +63,7 @@ public final class TerminalCommands {
         Member app = members.getFirst();
         Set<Long> living = new HashSet<>();
         for (Member member : members) {
-            if (member.start() < app.start()) app = member;
+            if (startedBefore(member, app)) app = member;
             if (member.state() != 'Z') living.add(member.pid());
         }
         // The app itself may have been started from a terminal. Each terminal of the user is another Unix session.
@@ -72,6 +72,11 @@ public final class TerminalCommands {
                     && isCommand(member)
                     && (member.hasTerminal() || hasOutlivedTerminal(member, living))) return true;
         return false;
+    }
+
+    /// A tick lasts 10 ms, which is enough to start several processes.
+    private static boolean startedBefore(Member one, Member other) {
+        return one.start() == other.start() ? one.pid() < other.pid() : one.start() < other.start();
     }
 
     private static boolean isCommand(Member member) {

@@ -13,9 +13,11 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.launch.LauncherContract;
+import org.carrel.launch.inside.TerminalCommands;
 import org.carrel.launch.process.ProcessLauncher;
 import org.carrel.launch.protocol.SessionLeader;
 import org.carrel.support.Await;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +63,14 @@ class TerminalCommandsTest {
                 launcher.clean(id, handle);
             }
         }
+    }
+
+    @Test
+    void a_terminal_that_starts_in_the_same_clock_tick_as_the_app_is_not_taken_for_the_app() {
+        ProcStat app = new ProcStat(10, 'S', 1, 10, 10, 0, 0, 500, "jupyter", 0, 1, 0, 0, false);
+        ProcStat command = new ProcStat(11, 'S', 10, 11, 11, 0, 0, 500, "sleep", 0, 1, 0, 0, true);
+        assertThat(TerminalCommands.anyRunning(List.of(app, command))).isTrue();
+        assertThat(TerminalCommands.anyRunning(List.of(command, app))).isTrue();
     }
 
     private static String programsInTerminal(SessionLeader leader) throws IOException {
