@@ -45,6 +45,7 @@ class ArchitectureTest {
         cluster/trust: domain base cluster/store
         config: SHARED cluster/trust
         auth: SHARED cluster/store config
+        peer:
         peer/membership: SHARED config
         peer/transport: SHARED cluster/trust
         peer/legacy: SHARED cluster/store cluster/trust auth
