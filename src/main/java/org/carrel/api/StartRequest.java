@@ -1,5 +1,6 @@
 package org.carrel.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///     option
 /// @param elsewhere true to start without waiting for unreachable nodes that may already run the session
 /// @param fresh true to delete the workspace that an earlier session with this name has saved
+@JsonInclude(JsonInclude.Include.NON_NULL) // An older server refuses a field that it does not know, even a null.
 public record StartRequest(
         @Nullable String app,
         @Nullable String name,
