@@ -21,7 +21,8 @@ public record RunResult(
     private static final int MAX_ERROR_LENGTH = 1000;
 
     public RunResult {
-        error = error.map(it -> it.length() > MAX_ERROR_LENGTH ? Excerpts.of(it, MAX_ERROR_LENGTH / 2) : it);
+        error = error.map(RunResult::truncate);
+        errorMessage = errorMessage.map(it -> it.mapText(RunResult::truncate));
     }
 
     public RunResult(Instant at, Optional<String> error, Optional<Digest> output, Optional<Digest> log) {
@@ -44,5 +45,9 @@ public record RunResult(
 
     public boolean succeeded() {
         return error.isEmpty();
+    }
+
+    private static String truncate(String text) {
+        return text.length() > MAX_ERROR_LENGTH ? Excerpts.of(text, MAX_ERROR_LENGTH / 2) : text;
     }
 }
