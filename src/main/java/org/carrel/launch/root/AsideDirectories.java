@@ -15,6 +15,7 @@ import org.carrel.launch.storage.FormerCopies;
 /// Lists and deletes the `.aside.*` directories of a `HomesDirectory`.
 /// @param separateUids whether each user has a separate uid
 record AsideDirectories(HomesDirectory homes, boolean separateUids) implements FormerCopies {
+    /// The starter must respond in time. A larger directory keeps its labels, so the next attempt deletes the rest.
     private static final Duration DELETE_TIMEOUT = Duration.ofMinutes(1);
 
     /// No user can enter a directory that was set aside, so this process deletes it with its own rights. Giving it

@@ -48,6 +48,10 @@ public final class RSessions {
     private static final int MAX_INSTALLATIONS = 16;
     private static final int MAX_TREE_SIZE = 1_000;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+    /// A session starts without the protection after this time, so it must leave enough of the start timeout.
+    private static final Duration PROTECT_TIMEOUT = Duration.ofSeconds(30);
+    /// Discarding a workspace can delete gigabytes. This must be less than `Starter.IDLE_TIMEOUT`.
+    private static final Duration DISCARD_TIMEOUT = Duration.ofMinutes(2);
     private static final String DATA_HOME = ".local/share/rstudio";
     private static final String FILES = DATA_HOME + "/sessions/active";
     private static final String READ_PROPERTIES_SCRIPT = """
@@ -213,8 +217,18 @@ public final class RSessions {
         Account account = SystemAccounts.of(uid)
                 .filter(_ -> isAllowed(uid))
                 .orElseThrow(() -> new IOException("uid " + uid + " is not a personal system account"));
+        return runWorkspaceScript(account, action);
+    }
+
+    String runWorkspaceScript(Account account, WorkspaceScript.Action action) throws IOException {
         String directory = account.home().resolve(DATA_HOME).toString();
-        return runAs(account, WorkspaceScript.TEXT, action.argument(), directory).stream()
+        Duration timeout = switch (action) {
+            case PROTECT -> PROTECT_TIMEOUT;
+            case DISCARD -> DISCARD_TIMEOUT;
+            // A report must not hold up Carrel's startup, and the next session repeats its repairs.
+            case REPORT -> READ_TIMEOUT;
+        };
+        return runAs(account, timeout, WorkspaceScript.TEXT, action.argument(), directory).stream()
                 .findFirst()
                 .orElse("");
     }
@@ -235,10 +249,11 @@ public final class RSessions {
     private List<String> readProperties(Account account) throws IOException {
         Path directory = account.home().resolve(FILES);
         if (!separateUids && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) return List.of();
-        return runAs(account, READ_PROPERTIES_SCRIPT, directory.toString());
+        return runAs(account, READ_TIMEOUT, READ_PROPERTIES_SCRIPT, directory.toString());
     }
 
-    private List<String> runAs(Account account, String script, String... arguments) throws IOException {
+    private List<String> runAs(Account account, Duration timeout, String script, String... arguments)
+            throws IOException {
         List<String> command = new ArrayList<>();
         if (separateUids) command.addAll(Spawn.dropTo(account.uid(), account.gid()));
         command.addAll(List.of("/bin/sh", "-c", script, "carrel-look"));
@@ -246,7 +261,7 @@ public final class RSessions {
         // The timeout prevents a hang if the user has replaced a file with a named pipe.
         return ChildProgram.isolated(command)
                 .named("accessing RStudio's files")
-                .runAsIo(READ_TIMEOUT)
+                .runAsIo(timeout)
                 .output()
                 .lines()
                 .toList();

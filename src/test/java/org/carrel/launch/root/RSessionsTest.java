@@ -2,14 +2,18 @@ package org.carrel.launch.root;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.launch.LocalProcesses.Activity;
+import org.carrel.launch.WorkspaceScript;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Tests parsing the RStudio session files of an account. `RSessionLauncherTest` uses real processes to test which ones
-/// are genuine.
+/// Tests the access to an account's RStudio files.
 class RSessionsTest {
     private static final Instant NOON = Instant.parse("2026-11-21T12:00:00Z");
 
@@ -31,6 +35,23 @@ class RSessionsTest {
 
     private static Optional<Activity> newest(String... lines) {
         return RSessions.newest(List.of(lines), NOON.plusSeconds(60));
+    }
+
+    @Test
+    @Tag("slow")
+    void a_start_waits_for_the_workspace_script_on_a_slow_disk(@TempDir Path home) throws Exception {
+        Path logs = Files.createDirectories(home.resolve(".local/share/rstudio/log"));
+        String log = logs.resolve("rsession-ada.log").toString();
+        assertThat(new ProcessBuilder("mkfifo", log).start().waitFor()).isZero();
+        String error = "reportDeferredDeserializationError";
+        Process slowDisk = new ProcessBuilder("sh", "-c", "exec >\"$0\"; echo $1; exec sleep 5.5", log, error).start();
+        try {
+            var account = new SystemAccounts.Account("ada", 1000, 1000, home, "/bin/sh");
+            new RSessions(false, account.uid(), "boot").runWorkspaceScript(account, WorkspaceScript.Action.PROTECT);
+            assertThat(logs.resolveSibling("carrel-failed-restore")).hasContent(error);
+        } finally {
+            slowDisk.destroyForcibly();
+        }
     }
 
     @Test
