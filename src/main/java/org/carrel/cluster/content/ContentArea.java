@@ -10,8 +10,8 @@ public enum ContentArea {
     ARCHIVES(64L << 30, Duration.ofDays(2)),
     /// The apps of revisions, and the settings for agents.
     REVISIONS(1L << 30, Duration.ofHours(1)),
-    /// The settings for gateways, which contain secrets.
-    GATEWAY_SETTINGS(1L << 30, Duration.ofHours(1));
+    /// The settings for gateways, which contain secrets. The limit is `SharedSettings.MAX_BYTES`.
+    GATEWAY_SETTINGS(8L << 20, Duration.ofHours(1));
 
     private final long maxBytes;
     private final Duration minAge;

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.view.View;
+import org.carrel.config.SharedSettings;
 import org.carrel.domain.Digest;
 import org.carrel.domain.content.RetryPace;
 import org.carrel.support.Await;
@@ -68,6 +69,18 @@ class SharedContentTest {
     @AfterEach
     void close() {
         content.close();
+    }
+
+    @Test
+    void a_gateway_downloads_no_settings_that_are_too_large_to_read() throws Exception {
+        assertThat(ContentArea.GATEWAY_SETTINGS.maxBytes()).isEqualTo(SharedSettings.MAX_BYTES);
+        Digest tooLarge = new Peer().files.put(new byte[SharedSettings.MAX_BYTES + 1]);
+        var cluster = new ContentPeers(() -> View.EMPTY, ContentPeers.NONE.nodes(), () -> peers);
+        var files = new ArchiveStore(directory.resolve("gateways"), 0);
+        try (var settings = new SharedContent(ContentArea.GATEWAY_SETTINGS, files, () -> cluster, clock)) {
+            assertThatThrownBy(() -> settings.fetch(tooLarge)).isInstanceOf(IOException.class);
+            assertThat(directory.resolve("gateways")).isEmptyDirectory();
+        }
     }
 
     @Test
