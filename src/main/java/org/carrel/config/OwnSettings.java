@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -81,7 +82,7 @@ final class OwnSettings {
             Fields shared = SettingsTrees.replace(
                     new SettingScopes(configuration.schema(), all).shared(isGateway),
                     (key, text) -> !fileKeys.contains(key)
-                            ? text
+                            ? shareValue(key, text)
                             : APP_CODE.matcher(key).matches()
                                     ? shareCode(key, text, findings)
                                     : shareFile(key, text, files, findings));
@@ -91,6 +92,11 @@ final class OwnSettings {
             findings.error(all.where(), String.valueOf(invalid.getMessage()));
             return SharedSettings.NONE;
         }
+    }
+
+    /// Version 0.10.0 would reject the whole revision because of a boolean such as `True`.
+    private Text shareValue(String key, Text text) {
+        return loaded.isBooleanKey(key) ? text.with(text.value().toLowerCase(Locale.ROOT)) : text;
     }
 
     private Text shareCode(String key, Text text, SettingsReport.Collector findings) {

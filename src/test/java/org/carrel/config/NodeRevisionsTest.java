@@ -47,6 +47,20 @@ class NodeRevisionsTest {
     }
 
     @Test
+    void a_revision_spells_booleans_as_older_nodes_expect_and_keeps_other_text() throws Exception {
+        String yaml = """
+                publishing: {visitors: False}
+                apps: {a: {kind: shiny, share: FALSE, visitors: True, title: True, env: {X: FALSE}}}
+                """;
+        assertThat(split(yaml).gateways().values())
+                .containsEntry("publishing.visitors", "false")
+                .containsEntry("apps.a.share", "false")
+                .containsEntry("apps.a.visitors", "true")
+                .containsEntry("apps.a.title", "True")
+                .containsEntry("apps.a.env.X", "FALSE");
+    }
+
+    @Test
     void local_keys_come_from_the_file_and_variables_override_the_revision() throws Exception {
         start(own("node: {name: n2}\nportal: {contact: Old}").variable("CARREL_DRAIN", "7s"), "");
         apply("node: {name: n1}\nportal: {name: Lab}\ndrain: 9s\nhosts: [r.lab.example]");

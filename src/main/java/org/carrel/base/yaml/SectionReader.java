@@ -267,7 +267,11 @@ public final class SectionReader {
 
     private <T> Optional<T> parse(Setting<?> key, SourcePosition position, String value, Function<String, T> parser) {
         try {
-            return Optional.of(parser.apply(value));
+            T parsed = parser.apply(value);
+            // A limit such as `visitors` turns a boolean into a number.
+            if (ValueParsers.asBoolean(value).isPresent() && (parsed instanceof Boolean || parsed instanceof Integer))
+                findings.addBooleanKey(nameOf(key));
+            return Optional.of(parsed);
         } catch (IllegalArgumentException wrong) {
             findings.error(position, nameOf(key) + " " + wrong.getMessage());
             return Optional.empty();

@@ -114,6 +114,7 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
         private final Map<String, List<String>> excerpts = new java.util.HashMap<>();
         private final Set<Path> files = new HashSet<>();
         private final Set<String> fileKeys = new HashSet<>();
+        private final Set<String> booleanKeys = new HashSet<>();
         private boolean endsWithinLine;
 
         public void error(SourcePosition position, String message) {
@@ -136,6 +137,15 @@ public record SettingsReport(List<Finding> findings, Map<String, List<String>> e
 
         void addFileKey(String path) {
             fileKeys.add(path);
+        }
+
+        /// Returns whether the setting with this dotted path was read as a boolean, and not as text.
+        public boolean isBooleanKey(String path) {
+            return booleanKeys.contains(path);
+        }
+
+        void addBooleanKey(String path) {
+            booleanKeys.add(path);
         }
 
         public Set<Path> files() {
