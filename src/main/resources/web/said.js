@@ -32,7 +32,7 @@ export function said(sentence, title) {
 }
 
 /**
- * Explains why an app cannot start. A message without a key is a setup problem, such as "R has no package shiny: apt-get …".
+ * Explains why an app cannot start. A message without a key is a setup problem, or any reason from an older node.
  * @param {Sentence} sentence
  * @param {string} [title]
  */

@@ -888,6 +888,9 @@ class PagesInBrowserTest {
                 stopped by ada
                 an unknown key
                 stopped by ben""");
+        assertThat(page.evaluate("import('/web/said.js').then(({ obstacle }) => obstacle('n1 is busy')[0])"))
+                .as("a reason without a key does not blame the app's setup")
+                .isEqualTo("Si cette erreur persiste, signalez-la à un administrateur :");
     }
 
     @Test
