@@ -96,7 +96,7 @@ class BackAndForthTest {
         }
         assertThat(carrel.health()).isEqualTo(200);
         assertThat(ProcessHandle.of(carrel.pid())).isPresent();
-        assertThat(storedFiles()).containsAllEntriesOf(before);
+        assertThat(compacted(storedFiles())).containsAllEntriesOf(compacted(before));
     }
 
     private void goBackAndUpgradeAgain() throws Exception {
@@ -180,19 +180,23 @@ class BackAndForthTest {
             for (Path file : all.toList()) {
                 String name = state.relativize(file).toString();
                 if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && !name.matches(VOLATILE))
-                    files.put(name, content(file));
+                    files.put(name, Files.readString(file, StandardCharsets.ISO_8859_1));
             }
         }
         return files;
     }
 
-    /// A store may compact its log, so only the last line for each key counts.
-    private static String content(Path file) throws IOException {
-        if (!file.toString().matches(".*/store/[^/]+\\.jsonl"))
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
-        Map<String, String> records = new TreeMap<>();
-        for (String line : Files.readAllLines(file)) records.put(line.split(",\"value\":", 2)[0], line);
-        return String.join("\n", records.values());
+    /// Keeps the last line for each key in the store's logs. Every start compacts the log of published apps in the
+    /// background, even a start that then fails (`PublishedAppStore.tidy`).
+    private static Map<String, String> compacted(Map<String, String> files) {
+        Map<String, String> result = new TreeMap<>(files);
+        result.replaceAll((name, content) -> {
+            if (!name.matches("store/[^/]+\\.jsonl")) return content;
+            Map<String, String> records = new TreeMap<>();
+            content.lines().forEach(line -> records.put(line.split(",\"value\":", 2)[0], line));
+            return String.join("\n", records.values());
+        });
+        return result;
     }
 
     private static CommandResult printed(String what, CommandResult result) {
