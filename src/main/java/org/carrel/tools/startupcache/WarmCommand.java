@@ -127,7 +127,7 @@ public final class WarmCommand implements Callable<Integer> {
                 delete(directory);
             }
         } catch (IOException | InterruptedException | RuntimeException failed) {
-            System.err.println("carrel: could not build the Java startup cache before the upgrade: " + failed);
+            System.err.println("carrel: the upgrade continues, although its warm-up had an error: " + failed);
         }
     }
 
