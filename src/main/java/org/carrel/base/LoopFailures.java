@@ -1,5 +1,7 @@
 package org.carrel.base;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,12 @@ public final class LoopFailures {
     private volatile Runnable listener = () -> {};
 
     /// @param duration the time from the first to the latest of the consecutive failures
-    public record Failure(String loop, Throwable cause, Duration duration) {}
+    public record Failure(String loop, Throwable cause, Duration duration) {
+        /// An I/O failure may pass by itself. Any other failure is a bug.
+        public boolean isBug() {
+            return !(cause instanceof IOException || cause instanceof UncheckedIOException);
+        }
+    }
 
     public interface Scope extends AutoCloseable {
         @Override
@@ -44,7 +51,7 @@ public final class LoopFailures {
         return List.copyOf(failures.values());
     }
 
-    /// Calls the listener now, and whenever a loop starts or stops failing.
+    /// Calls the listener now, after each failed round, and when a loop recovers.
     public void follow(Runnable onChange) {
         listener = onChange;
         announce();
@@ -56,7 +63,8 @@ public final class LoopFailures {
     }
 
     void put(LoopGuard loop, Failure failure) {
-        if (failures.put(loop, failure) == null) announce();
+        failures.put(loop, failure);
+        announce();
     }
 
     void remove(LoopGuard loop) {

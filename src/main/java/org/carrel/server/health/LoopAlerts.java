@@ -1,7 +1,5 @@
 package org.carrel.server.health;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +46,7 @@ public record LoopAlerts(Supplier<List<Failure>> failures) implements AlertSourc
         if (Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
                 .anyMatch(PeerUnreachableException.class::isInstance)) return Optional.empty();
-        if (!(cause instanceof IOException || cause instanceof UncheckedIOException)) return Optional.of(FAILED);
+        if (failure.isBug()) return Optional.of(FAILED);
         return Optional.of(BLOCKED).filter(_ -> failure.duration().compareTo(MIN_IO_FAILURE_DURATION) >= 0);
     }
 }

@@ -7,8 +7,12 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import org.carrel.base.Alert;
+import org.carrel.base.LoopFailures;
 import org.carrel.base.LoopFailures.Failure;
+import org.carrel.base.LoopGuard;
+import org.carrel.launch.protocol.StarterLoopReport;
 import org.carrel.peer.transport.PeerUnreachableException;
+import org.carrel.support.PrivateFields;
 import org.junit.jupiter.api.Test;
 
 class LoopAlertsTest {
@@ -43,6 +47,30 @@ class LoopAlertsTest {
         IOException down = new PeerUnreachableException("down");
         for (Exception cause : List.of(down, new IOException(down), new IllegalStateException(down)))
             assertThat(alerts(new Failure("homes", cause, Duration.ofDays(7)))).isEmpty();
+    }
+
+    @Test
+    void the_failures_of_the_starter_follow_the_same_rules() {
+        LoopFailures ofStarter;
+        LoopGuard loop;
+        try (var _ = LoopFailures.openScope()) {
+            ofStarter = LoopFailures.current();
+            loop = new LoopGuard("starter-accept");
+        }
+        try (var _ = LoopFailures.openScope();
+                LoopGuard starter = new LoopGuard("privileged starter")) {
+            LoopAlerts node = new LoopAlerts(LoopFailures.current()::list);
+            ofStarter.follow(() -> StarterLoopReport.apply(StarterLoopReport.of(ofStarter), starter));
+            loop.recordFailure(new IOException("Too many open files"));
+            assertThat(node.activeAlerts()).isEmpty();
+            PrivateFields.set(starter, "firstFailureNanos", System.nanoTime() - LASTING.toNanos());
+            loop.recordFailure(new IOException("Too many open files"));
+            assertThat(node.activeAlerts()).extracting(Alert::key).containsExactly("task.blocked");
+            loop.recordFailure(new IllegalStateException("broken"));
+            assertThat(node.activeAlerts()).extracting(Alert::key).containsExactly("task.failed");
+            loop.recordSuccess();
+            assertThat(node.activeAlerts()).isEmpty();
+        }
     }
 
     private static List<Alert> alerts(Failure... failures) {
