@@ -217,17 +217,12 @@ class ArchitectureTest {
             Loop.run: is the loop itself
             GatewayWorker.startTicking Fronts.startEventLoops: must run on Netty's threads, and use LoopGuard
             Membership.runLoop: must leave the cluster on its own thread without an interrupt, and uses LoopGuard
-            GatewayWorker.start PeerServer.<init>: schedule an empty task, which lets Netty sleep
+            QapWebSocketCodec.handlerAdded: pings one connection on Netty's thread, and closes it after an exception
             TicklessScheduler.<init> TicklessScheduler.schedule: implement Pekko's scheduler
             PamMain.<init>: has only single deadlines, in a root process without a logging library
-            ControlConnection.write ForwardingSocket.serve Starter.serve: end with their connection
-            QapWebSocketCodec.handlerAdded: pings one connection on Netty's thread
             Placement.run SessionStartup.probe StartRecorder.follow: end with the start of one session
-            SessionShutdown.forget EngineCleaner.remove LocalRuns.stopExecuting: end with one removal
-            Deployments.follow EnvironmentService.follow: end with one build
-            ReplicaSender.write TransferQueue.run RunningOperation.start UploadLimits.refresh: end with one transfer
-            Pager.execute: delays one page-out, and uses LoopGuard
-            RetiredGateway.run DemoNodes.exitWithFirstNode: wait for the moment to shut down
+            SessionShutdown.forget EngineCleaner.remove TransferQueue.run: end with one removal or transfer
+            RetiredGateway.run: drains a gateway until a deadline, after which the gateway closes
             """.lines().toList();
         List<ClassModel> checked = classes().stream()
                 .filter(type -> !type.thisClass().asInternalName().matches(".*/(tools/hello|launch/inside)/.*"))

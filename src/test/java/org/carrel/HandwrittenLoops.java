@@ -4,13 +4,16 @@ import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeModel;
+import java.lang.classfile.Instruction;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.constant.ClassDesc;
 import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.reflect.AccessFlag;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +26,8 @@ import java.util.stream.Stream;
 /// Finds the methods that repeat background work without `Loop`, for [ArchitectureTest]. Such a method either creates
 /// a scheduler, or schedules a repeating task, or waits inside a loop. The last kind counts if the method never
 /// returns, or if it is the body of a thread or a task, or a `void` method to which such a body delegates.
+///
+/// An empty task does no work, and a method that receives one connection and closes it is no background work.
 final class HandwrittenLoops {
     private static final Pattern SCHEDULES = Pattern.compile(
             "(Executors\\.new\\w*Scheduled\\w*|(ScheduledThreadPoolExecutor|java/util/Timer|HashedWheelTimer)\\.<init>"
@@ -30,6 +35,7 @@ final class HandwrittenLoops {
     private static final Pattern WAITS = Pattern.compile(
             "^java.*\\.(sleep|wait\\w*|timedWait|await\\w*|park\\w*|take\\w*|acquire\\w*|select)\\(|/TimeUnit;\\)|\\.accept\\(\\)");
     private static final Pattern TASK_TYPE = Pattern.compile("Runnable|Thread|Callable|Threads\\$Work");
+    private static final List<String> CONNECTION_TYPES = List.of("SocketChannel", "BytePipe");
 
     /// The key of a method is its class, a dot, its name and its descriptor.
     private final Map<String, MethodModel> methods = new HashMap<>();
@@ -44,15 +50,21 @@ final class HandwrittenLoops {
         for (String method : methods.keySet()) {
             if (method.endsWith(".run()V")
                     && isTask(methods.get(method).parent().orElseThrow())) addTaskBody(method);
-            for (CodeElement element : codeOf(method))
-                if (element instanceof InvokeDynamicInstruction lambda
-                        && TASK_TYPE
-                                .matcher(lambda.typeSymbol().returnType().displayName())
-                                .matches()
-                        && lambda.bootstrapArgs().get(1) instanceof DirectMethodHandleDesc body)
-                    addTaskBody(body.owner().descriptorString().replaceAll("^L|;$", "") + "." + body.methodName()
-                            + body.lookupDescriptor());
+            tasksIn(codeOf(method)).forEach(this::addTaskBody);
         }
+    }
+
+    private static List<String> tasksIn(List<CodeElement> code) {
+        List<String> tasks = new ArrayList<>();
+        for (CodeElement element : code)
+            if (element instanceof InvokeDynamicInstruction lambda
+                    && TASK_TYPE
+                            .matcher(lambda.typeSymbol().returnType().displayName())
+                            .matches()
+                    && lambda.bootstrapArgs().get(1) instanceof DirectMethodHandleDesc body)
+                tasks.add(body.owner().descriptorString().replaceAll("^L|;$", "") + "." + body.methodName()
+                        + body.lookupDescriptor());
+        return tasks;
     }
 
     /// Returns names such as `Membership.runLoop`. A lambda has the name of the method that contains it.
@@ -81,7 +93,10 @@ final class HandwrittenLoops {
 
     private boolean repeats(String method) {
         List<CodeElement> code = codeOf(method);
-        if (calls(code).anyMatch(SCHEDULES.asPredicate())) return true;
+        for (int i = 0; i < code.size(); i++)
+            if (calls(code.subList(i, i + 1)).anyMatch(SCHEDULES.asPredicate()) && !passesEmptyTask(code, i))
+                return true;
+        if (servesOneConnection(method)) return false;
         // By convention, an `await` method waits for one condition and does no work.
         boolean isTask = taskBodies.contains(method) && !method.contains(".await");
         if (!isTask && code.stream().anyMatch(ReturnInstruction.class::isInstance)) return false;
@@ -93,6 +108,23 @@ final class HandwrittenLoops {
                 if (body.stream().anyMatch(this::waits) && !body.getFirst().contains("Iterator.hasNext")) return true;
             }
         return false;
+    }
+
+    /// Recognizes only the arguments `() -> {}, 1, 1, UNIT`, which take one instruction each.
+    private boolean passesEmptyTask(List<CodeElement> code, int call) {
+        return tasksIn(code.subList(Math.max(0, call - 4), call)).stream()
+                .filter(methods::containsKey)
+                .anyMatch(task -> codeOf(task).stream()
+                                .filter(Instruction.class::isInstance)
+                                .count()
+                        == 1);
+    }
+
+    private boolean servesOneConnection(String method) {
+        return methods.get(method).methodTypeSymbol().parameterList().stream()
+                .map(ClassDesc::displayName)
+                .filter(CONNECTION_TYPES::contains)
+                .anyMatch(type -> calls(codeOf(method)).anyMatch(call -> call.endsWith("/" + type + ".close()V")));
     }
 
     private boolean waits(String call) {

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.net.ServerSocket;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Timer;
@@ -26,7 +28,16 @@ class HandwrittenLoopsTest {
             assertThat(HandwrittenLoops.in(List.of(ClassFile.of().parse(samples.readAllBytes()))))
                     .map(method -> method.split("\\.")[1])
                     .containsExactlyInAnyOrder(
-                            "scheduler", "timer", "fixedRate", "inLambda", "awaitForever", "accept", "poll", "run");
+                            "scheduler",
+                            "timer",
+                            "fixedRate",
+                            "inLambda",
+                            "awaitForever",
+                            "accept",
+                            "poll",
+                            "run",
+                            "listen",
+                            "keepOpen");
         }
     }
 
@@ -44,6 +55,27 @@ class HandwrittenLoopsTest {
 
         void fixedRate(ScheduledExecutorService shared) {
             shared.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.SECONDS);
+            shared.scheduleAtFixedRate(this::pause, 1, 1, TimeUnit.SECONDS);
+        }
+
+        void emptyTask(ScheduledExecutorService shared) {
+            shared.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.SECONDS);
+        }
+
+        void serve(SocketChannel connection) throws IOException {
+            try (connection) {
+                while (true) pause();
+            }
+        }
+
+        void keepOpen(SocketChannel connection) {
+            while (true) pause();
+        }
+
+        void listen(ServerSocketChannel listener) throws IOException {
+            try (listener) {
+                while (true) listener.accept().close();
+            }
         }
 
         void inLambda() {

@@ -21,6 +21,17 @@ class LoopTest {
     private final AtomicInteger rounds = new AtomicInteger();
 
     @Test
+    void a_closed_group_stops_its_loops_and_starts_no_more() {
+        Loop early = Loop.every("early", Duration.ofHours(1), () -> {});
+        Loop late = Loop.every("late", Duration.ofHours(1), () -> {});
+        LoopGroup group = new LoopGroup();
+        group.start(early);
+        group.close();
+        group.start(late);
+        assertThat(List.of(early, late)).allMatch(Loop::isClosed);
+    }
+
+    @Test
     void every_kind_of_loop_reports_every_kind_of_failure_until_a_round_succeeds() throws Exception {
         AtomicReference<Throwable> fault = new AtomicReference<>();
         Loop.Task task = () -> {

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.LoopGroup;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.app.AppId;
@@ -19,9 +19,10 @@ import org.slf4j.LoggerFactory;
 /// Starts the builds of environments and records their results. Callers check permissions.
 public final class EnvironmentService implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EnvironmentService.class);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     private final ReplicatedMap<EnvironmentRecord> records;
     private final PackageBuilder builder;
-    private final ExecutorService followers = Executors.newVirtualThreadPerTaskExecutor();
+    private final LoopGroup followers = new LoopGroup();
 
     public EnvironmentService(ReplicatedMap<EnvironmentRecord> records, PackageBuilder builder) {
         this.records = records;
@@ -80,12 +81,14 @@ public final class EnvironmentService implements AutoCloseable {
     }
     /// Follows a build in the background, so that it takes effect even if nobody reads its log.
     private void follow(String key, PackageBuilder.Job job) {
-        followers.execute(Threads.untilInterrupted(() -> {
+        followers.start(Loop.of("environment-build", RETRY_DELAY, () -> {
+            if (!get(key).runningJob().equals(Optional.of(job))) return Trigger.END;
             try {
-                while (get(key).runningJob().equals(Optional.of(job)))
-                    poll(key, job, Integer.MAX_VALUE, PackageBuilder.MAX_WAIT);
+                poll(key, job, Integer.MAX_VALUE, PackageBuilder.MAX_WAIT);
+                return Trigger.NOW;
             } catch (WriteRefused refused) {
                 log.warn("could not record the result of a build environment={}", key, refused);
+                return Trigger.END;
             }
         }));
     }
@@ -102,6 +105,6 @@ public final class EnvironmentService implements AutoCloseable {
 
     @Override
     public void close() {
-        followers.shutdownNow();
+        followers.close();
     }
 }

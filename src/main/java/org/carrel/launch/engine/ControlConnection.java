@@ -13,7 +13,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.domain.Excerpts;
 import org.carrel.launch.inside.FrameSocket;
 import org.carrel.launch.inside.InsideFrame;
@@ -31,12 +32,12 @@ final class ControlConnection implements AutoCloseable {
     private final BlockingQueue<InsideFrame> outgoing = new LinkedBlockingQueue<>(MAX_QUEUED_FRAMES);
     private final Map<Long, CompletableFuture<InsideFrame>> requests = new ConcurrentHashMap<>();
     private final AtomicLong requestNumbers = new AtomicLong();
-    private final Thread writer;
+    private final Loop writer = Loop.of("inside-control", InsideFrame.HEARTBEAT_INTERVAL, this::write);
 
     ControlConnection(FrameSocket socket, long logOffset) {
         this.socket = socket;
         outgoing.add(InsideFrame.of(Type.WELCOME, logOffset, List.of()));
-        writer = Threads.start("inside-control", this::write);
+        writer.start();
     }
 
     /// Returns the next frame that is not a reply.
@@ -88,21 +89,21 @@ final class ControlConnection implements AutoCloseable {
         return new EOFException("the connection to the session was lost");
     }
 
-    private void write() throws InterruptedException {
+    private Trigger write() throws InterruptedException {
+        InsideFrame frame = outgoing.poll(InsideFrame.HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         try {
-            while (true) {
-                InsideFrame frame = outgoing.poll(InsideFrame.HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                socket.write(frame == null ? InsideFrame.of(Type.HEARTBEAT) : frame);
-            }
+            socket.write(frame == null ? InsideFrame.of(Type.HEARTBEAT) : frame);
+            return Trigger.NOW;
         } catch (IOException _) {
             socket.close();
+            return Trigger.END;
         }
     }
 
     @Override
     public void close() {
         socket.close();
-        writer.interrupt();
+        writer.stop();
         requests.values().forEach(it -> it.completeExceptionally(new EOFException()));
     }
 }

@@ -305,9 +305,12 @@ public final class ServerProcess {
                 oldServer::sessionStreams,
                 RetiredGateway.Receiver.of(server.gateway(), PredecessorSessionLeases.attachTo(server)));
         Thread.ofPlatform().daemon().name("lingering").start(() -> {
-            Threads.runUntilInterrupted(
-                    () -> rest.run(oldServer.settings().operations().upgradeDrain(), this::isShutdownRequested));
-            oldServer.closeAfterHandoff();
+            try {
+                Threads.runUntilInterrupted(
+                        () -> rest.run(oldServer.settings().operations().upgradeDrain(), this::isShutdownRequested));
+            } finally {
+                oldServer.closeAfterHandoff();
+            }
         });
         log.info(
                 "the hot restart was rolled back connections={}",

@@ -44,12 +44,16 @@ final class Pager implements Executor, AutoCloseable {
     public void execute(Runnable pageOut) {
         thread.execute(() -> {
             try {
-                while (isPaused()) Thread.sleep(CHECK_INTERVAL);
+                awaitEndOfPause();
                 guard.run(pageOut);
             } catch (InterruptedException closing) {
                 Thread.currentThread().interrupt();
             }
         });
+    }
+
+    private void awaitEndOfPause() throws InterruptedException {
+        while (isPaused()) Thread.sleep(CHECK_INTERVAL);
     }
 
     @Override

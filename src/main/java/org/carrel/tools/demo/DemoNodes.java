@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.base.child.ChildProgram;
 import org.carrel.server.host.CarrelInstallation;
 import org.slf4j.Logger;
@@ -123,12 +125,17 @@ final class DemoNodes {
     /// method.
     static void exitWithFirstNode(DemoNode me, int port) {
         URI first = URI.create("http://127.0.0.1:" + (port - me.number() + 1) + "/health/live");
-        Threads.start("first-node", () -> {
-            for (int failures = 0; failures < MAX_FAILED_POLLS; failures = isLive(first) ? 0 : failures + 1)
-                TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
-            log.info("stopping this node because the demo's first node is no longer running");
-            System.exit(0);
-        });
+        AtomicInteger failures = new AtomicInteger();
+        Trigger pause = Trigger.pause(POLL_INTERVAL);
+        Loop.of("first-node", POLL_INTERVAL, () -> {
+                    if (isLive(first)) failures.set(0);
+                    else if (failures.incrementAndGet() >= MAX_FAILED_POLLS) {
+                        log.info("stopping this node because the demo's first node is no longer running");
+                        System.exit(0);
+                    }
+                    return pause;
+                })
+                .startAfter(pause);
     }
 
     private static boolean isLive(URI address) {

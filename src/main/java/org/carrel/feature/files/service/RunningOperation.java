@@ -37,14 +37,18 @@ final class RunningOperation {
         Thread runner = Threads.startDaemon("files-task", () -> run(user, task));
         Threads.start("files-expiry", () -> {
             try {
-                while (!canceled.await(POLL_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                    if (System.nanoTime() - lastCallNanos > FileWorkers.IDLE_TIMEOUT.toNanos()) cancel();
+                awaitCancelOrTimeout();
                 runner.join();
             } finally {
                 release.run();
                 released.countDown();
             }
         });
+    }
+
+    private void awaitCancelOrTimeout() throws InterruptedException {
+        while (!canceled.await(POLL_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            if (System.nanoTime() - lastCallNanos > FileWorkers.IDLE_TIMEOUT.toNanos()) cancel();
     }
 
     private void run(Owner user, Task task) throws InterruptedException {

@@ -75,6 +75,10 @@ final class QapWebSocketCodec extends ChannelDuplexHandler implements StreamSock
         StreamSocketAdapter.setOutputShutdown(context.channel(), this);
         long every = PING_INTERVAL.toMillis();
         pings = context.executor().scheduleAtFixedRate(() -> ping(context), every, every, TimeUnit.MILLISECONDS);
+        // An exception ends the pings, and a dead client would then keep its connection.
+        pings.addListener(ended -> {
+            if (!ended.isCancelled()) context.close();
+        });
     }
 
     @Override

@@ -254,9 +254,13 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
 
     private synchronized void stopExecuting() throws InterruptedException {
         isClosing = true;
+        awaitRuns();
+        executing.clear();
+    }
+
+    private synchronized void awaitRuns() throws InterruptedException {
         long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         for (long left = CLOSE_TIMEOUT.toNanos(); left > 0 && !executing.isEmpty(); left = deadline - System.nanoTime())
             TimeUnit.NANOSECONDS.timedWait(this, left);
-        executing.clear();
     }
 }

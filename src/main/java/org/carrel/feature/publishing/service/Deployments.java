@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.carrel.base.Loop;
+import org.carrel.base.LoopGroup;
 import org.carrel.base.RandomBytes;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.text.Message;
@@ -38,9 +39,10 @@ public final class Deployments implements AutoCloseable {
     private static final Duration EXTRA_TIME = Duration.ofMinutes(90);
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(Deployments.class);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     private final Parts parts;
-    private final ExecutorService followers = Executors.newVirtualThreadPerTaskExecutor();
+    private final LoopGroup followers = new LoopGroup();
     private final Map<String, Instant> unresponsiveSince = new ConcurrentHashMap<>();
 
     /// @param builds whether this node runs sessions, and can therefore build and test apps
@@ -92,21 +94,21 @@ public final class Deployments implements AutoCloseable {
 
     /// Follows a deployment in the background, so that the version goes live even if no client waits for it.
     private void follow(PublishedApp app, Deployment deployment) {
-        followers.execute(() -> {
+        followers.start(Loop.of("deployment-build", RETRY_DELAY, () -> {
             try {
-                while (currentState(app, deployment).filter(Deployment::runs).isPresent())
+                if (currentState(app, deployment).filter(Deployment::runs).isPresent()) {
                     pollBuilder(app, deployment, Integer.MAX_VALUE, PublishService.MAX_WAIT, false);
+                    return Trigger.NOW;
+                }
             } catch (PublishRefusal unwritten) {
                 log.warn(
                         "could not track the deployment's progress id={} cause=\"{}\"",
                         deployment.id(),
                         unwritten.reason());
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-            } finally {
-                unresponsiveSince.remove(deployment.id());
             }
-        });
+            unresponsiveSince.remove(deployment.id());
+            return Trigger.END;
+        }));
     }
 
     private Optional<Deployment> currentState(PublishedApp app, Deployment deployment) {
@@ -209,6 +211,6 @@ public final class Deployments implements AutoCloseable {
 
     @Override
     public void close() {
-        followers.shutdownNow();
+        followers.close();
     }
 }

@@ -10,7 +10,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
 import org.carrel.auth.identity.Accounts;
-import org.carrel.base.Threads;
+import org.carrel.base.Loop;
+import org.carrel.base.Trigger;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
@@ -92,20 +93,18 @@ public final class UploadLimits implements WriteLimits {
         Optional<Owner> user =
                 use.ownerOf(account).filter(name -> use.limitOf(name).isPresent());
         if (user.isPresent() && changes.merge(user.get(), 1L, Long::sum) == 1)
-            Threads.start("refresh-disk-use", () -> refresh(user.get()));
+            Loop.of("refresh-disk-use", REFRESH_DELAY, () -> refresh(user.get()))
+                    .startAfter(Trigger.pause(REFRESH_DELAY));
     }
 
-    private void refresh(Owner user) throws InterruptedException {
-        long seen;
-        do {
-            Thread.sleep(REFRESH_DELAY);
-            seen = changes.getOrDefault(user, 0L);
-            try {
-                meter.measure(user);
-            } catch (IOException | RuntimeException failed) {
-                log.warn("could not measure a home directory user={} cause={}", user, failed.toString());
-            }
-        } while (!changes.remove(user, seen));
+    private Trigger refresh(Owner user) throws InterruptedException {
+        long seen = changes.getOrDefault(user, 0L);
+        try {
+            meter.measure(user);
+        } catch (IOException | RuntimeException failed) {
+            log.warn("could not measure a home directory user={} cause={}", user, failed.toString());
+        }
+        return changes.remove(user, seen) ? Trigger.END : Trigger.pause(REFRESH_DELAY);
     }
 
     @Override
