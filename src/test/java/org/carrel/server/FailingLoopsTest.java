@@ -25,10 +25,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.TokenAnswer;
@@ -37,17 +41,25 @@ import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFileContent;
 import org.carrel.base.Closer;
 import org.carrel.base.Loop;
+import org.carrel.base.LoopFailures;
 import org.carrel.base.Trigger;
 import org.carrel.base.http.client.ServerAddress;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.ClusterName;
 import org.carrel.config.Settings;
 import org.carrel.config.SettingsFixture;
+import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.kubernetes.FakeApiServer;
+import org.carrel.feature.pools.service.PoolSettings;
+import org.carrel.feature.slurm.SlurmEngineFixture;
+import org.carrel.main.Features;
 import org.carrel.server.health.LoopAlerts;
 import org.carrel.support.Await;
 import org.carrel.support.FakeBatchEngine;
 import org.carrel.support.FreePort;
+import org.carrel.support.ManySessions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +68,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Throws exceptions into the loops of a running node, and reads the alerts as an administrator (ADR 104). The test
-/// finds the loops by reflection, so it covers a new loop without a change.
+/// finds the loops by reflection, and compares them with the names in the source code.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FailingLoopsTest {
@@ -71,17 +83,45 @@ class FailingLoopsTest {
     cluster: {key: ../key, address: 127.0.0.1, mdns: off, port: %3$d, door: %4$d, peers: ["127.0.0.1:%5$d"]}
     notify: {webhook: "http://127.0.0.1:%6$d/", webhook-alerts: true}
     """;
+    private static final String OPTIONAL_FEATURES = """
+    listen: 127.0.0.1:0
+    run-directory: run
+    sign-in: {file: ../users}
+    node: {name: full, engine: kubernetes, docker: {socket: none.sock}}
+    inside: {listen: "127.0.0.1:%1$d"}
+    kubernetes: {namespace: sessions, inside-image: "carrel:1", kubeconfig: ../kubeconfig}
+    hosts: [r.lab.example]
+    tls: {acme: {accept-terms: true, directory: "https://127.0.0.1:%2$d/"}}
+    mail: {server: "smtp://127.0.0.1:%2$d", from: carrel@lab.example}
+    backup: {to: "%3$s", recipient: age1s5xapqc6hgdvpvtat295mlsekuycmqjm8gd0wpsmld6lpdxx0apq87tfsn}
+    homes: {disk: 2G}
+    """;
+    private static final Pattern DECLARATION = Pattern.compile("\\bLoop\\.\\w+\\(\\s*\"([^\"]+)\"");
+    /// The loops that these nodes may not have, with the reason.
+    private static final String NOT_REACHED = """
+    rserver-gate, rserver-gate-watch, session-names, starter-accept, starter-sleep, starter-timeout: need the starter
+    control, file-events, first-node, heap-trimmer, install-progress: belong to the process, not to a node
+    deployment-build, environment-build, home-progress, refresh-disk-use, retire-legacy-files: end with one operation
+    inside-control, inside-socket, lease-reports, schedule: need a running session or a scheduled report
+    central-ledger, certificate, session-tokens, users of: need a database, a certificate file or a sign-in provider
+    """;
 
     private final Closer closer = new Closer();
     private TestNode plain;
     private TestNode withEngine;
+    private TestNode full;
 
-    private record TestNode(Server server, ApiClient admin, int insidePort) {
-        Set<String> failingLoops() throws IOException {
-            return admin.list(ApiProtocol.ALERTS, JsonNode.class).stream()
-                    .filter(alert -> alert.path("about").asText().equals("task"))
-                    .map(alert -> alert.path("what").asText().split("\"")[1])
-                    .collect(Collectors.toSet());
+    /// @param alerts returns the texts of the alerts about tasks
+    /// @param extras other owners of this node's loops
+    private record TestNode(Server server, Callable<Stream<String>> alerts, int insidePort, List<Object> extras) {
+        List<Loop> loops() throws IllegalAccessException {
+            return find(List.of(server, extras), "Loop").stream()
+                    .map(Loop.class::cast)
+                    .toList();
+        }
+
+        Set<String> failingLoops() throws Exception {
+            return alerts.call().map(text -> text.split("\"")[1]).collect(Collectors.toSet());
         }
 
         void awaitAlerts(Set<String> loops) throws Exception {
@@ -103,6 +143,47 @@ class FailingLoopsTest {
         int enginePort = FreePort.next();
         plain = openNode(directory, "local", plainPort, enginePort);
         withEngine = openNode(directory, "batch", enginePort, plainPort);
+        try (var _ = LoopFailures.openScope()) {
+            full = openFullNode(directory);
+        }
+    }
+
+    /// This node gets no certificate, so its alerts are read without the API.
+    private TestNode openFullNode(Path directory) throws Exception {
+        closer.add(new FakeApiServer()).writeKubeconfig(directory);
+        int insidePort = FreePort.next();
+        SettingsFixture file = new SettingsFixture(directory.resolve("full"), Features.ALL)
+                .file(OPTIONAL_FEATURES.formatted(
+                        insidePort, FreePort.next(), Files.createDirectory(directory.resolve("backups"))));
+        Settings settings = PoolSettings.SECTION.addToDemo(file.settings(), true);
+        Server server = openServer(Features.ALL, file, settings, Optional.empty());
+        // The pod's loop starts only when it is broken, because a real round would find no pod and end the loop.
+        Object pods = find(server, "PodWatch").getFirst();
+        var track = pods.getClass().getDeclaredMethod("track", SessionId.class);
+        track.setAccessible(true);
+        track.invoke(pods, ManySessions.live(1, "ben", "full").id());
+        Await.until(
+                "a pool machine runs",
+                Duration.ofMinutes(1),
+                () -> !find(server, "PoolMachineAgentServer").isEmpty());
+        LoopAlerts alerts = (LoopAlerts) find(server, "LoopAlerts").getFirst();
+        return new TestNode(
+                server,
+                () -> alerts.activeAlerts().stream().map(it -> it.what()),
+                insidePort,
+                List.of(closer.add(SlurmEngineFixture.open())));
+    }
+
+    private Server openServer(FeatureSet features, SettingsFixture file, Settings settings, Optional<ClusterKey> key)
+            throws Exception {
+        return closer.add(new Server(
+                features,
+                settings,
+                file.configuration(),
+                features.kinds(false),
+                closer.add(PrivilegedStartup.ofOneUid(settings)),
+                key,
+                List.of()));
     }
 
     private TestNode openNode(Path directory, String name, int peerPort, int otherPort) throws Exception {
@@ -112,19 +193,20 @@ class FailingLoopsTest {
         SettingsFixture file = new SettingsFixture(directory.resolve(name), features)
                 .file(SETTINGS.formatted(name, insidePort, FreePort.next(), peerPort, otherPort, webhookPort));
         Settings settings = file.settings();
-        Server server = closer.add(new Server(
+        Server server = openServer(
                 features,
+                file,
                 settings,
-                file.configuration(),
-                features.kinds(false),
-                closer.add(PrivilegedStartup.ofOneUid(settings)),
-                Optional.of(ClusterKey.open(settings.cluster().key())),
-                List.of()));
+                Optional.of(ClusterKey.open(settings.cluster().key())));
         server.gateway().accept();
         ServerAddress address = new ServerAddress.Web(false, "localhost", server.port());
         TokenAnswer token = ApiClient.withPassword(address, "ben", PASSWORD.toCharArray())
                 .post(ApiProtocol.TOKENS, new TokenRequest(List.of("admin"), null, null), TokenAnswer.class);
-        return new TestNode(server, ApiClient.withToken(address, token.token()), insidePort);
+        ApiClient admin = ApiClient.withToken(address, token.token());
+        Callable<Stream<String>> alerts = () -> admin.list(ApiProtocol.ALERTS, JsonNode.class).stream()
+                .filter(alert -> alert.path("about").asText().equals("task"))
+                .map(alert -> alert.path("what").asText());
+        return new TestNode(server, alerts, insidePort, List.of());
     }
 
     @AfterAll
@@ -141,6 +223,50 @@ class FailingLoopsTest {
     @Test
     void every_loop_of_a_node_with_an_engine_survives_and_raises_an_alert() throws Exception {
         assertThat(breakAndRepairLoops(withEngine, plain)).contains("engine-cleaner", "inside-accept");
+    }
+
+    @Test
+    void every_loop_of_the_optional_features_survives_and_raises_an_alert() throws Exception {
+        assertThat(breakAndRepairLoops(full, plain))
+                .contains("slurm-poll", "kubernetes-watch", "kubernetes-pod", "prune-guard", "pools", "pool-events")
+                .contains("backup-calendar", "mail", "certificate-orders");
+    }
+
+    @Test
+    void every_declared_loop_is_reached_or_listed() throws Exception {
+        Set<String> declared = new TreeSet<>();
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList())
+                DECLARATION
+                        .matcher(Files.readString(file))
+                        .results()
+                        .forEach(it -> declared.add(it.group(1).strip()));
+        }
+        List<String> listed = NOT_REACHED
+                .lines()
+                .flatMap(line -> Stream.of(line.split(":")[0].split(", ")))
+                .toList();
+        Set<String> missed = new TreeSet<>(declared);
+        for (TestNode node : List.of(plain, withEngine, full))
+            for (Loop loop : node.loops())
+                missed.remove(((String) get(loop, "name")).replaceFirst("(?<= for| of) .*", ""));
+        assertThat(missed).isSubsetOf(listed);
+        assertThat(declared).containsAll(listed);
+    }
+
+    @Test
+    void the_check_of_weekly_hours_survives_and_raises_an_alert() throws Exception {
+        Object hours = find(plain.server, "SpentHours").getFirst();
+        var includes = hours.getClass().getDeclaredMethod("includes", Session.class, Instant.class);
+        includes.setAccessible(true);
+        Session session = ManySessions.live(1, "ben", "local");
+        Object source = get(hours, "hours");
+        set(hours, "hours", null);
+        includes.invoke(hours, session, Instant.EPOCH);
+        plain.awaitAlerts(Set.of("agent hours"));
+        set(hours, "hours", source);
+        includes.invoke(hours, session, Instant.now());
+        plain.awaitAlerts(Set.of());
     }
 
     @Test
@@ -203,8 +329,8 @@ class FailingLoopsTest {
         AtomicBoolean isBroken = new AtomicBoolean(true);
         Set<String> names = new TreeSet<>();
         try {
-            for (Object found : find(node.server, "Loop"))
-                if (found instanceof Loop loop && !loop.isClosed()) {
+            for (Loop loop : node.loops())
+                if (!loop.isClosed()) {
                     breakLoop(loop, node, isBroken);
                     names.add((String) get(loop, "name"));
                 }
@@ -256,6 +382,8 @@ class FailingLoopsTest {
                     if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible())
                         pending.add(field.get(next));
             } else if (next instanceof Optional<?> optional) optional.ifPresent(pending::add);
+            else if (next instanceof Future<?> future && future.state() == Future.State.SUCCESS)
+                pending.add(future.resultNow());
             else if (next instanceof Collection<?> all) pending.addAll(copy(all));
             else if (next instanceof Map<?, ?> map) pending.addAll(copy(map.values()));
         }

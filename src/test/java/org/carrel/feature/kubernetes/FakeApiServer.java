@@ -30,7 +30,7 @@ import org.carrel.domain.session.SessionId;
 
 /// An API server with one namespace, which answers as the real one does in the scenario `kubernetes-contract`. It runs
 /// nothing: a test moves a pod through [RecordedPods].
-final class FakeApiServer implements AutoCloseable {
+public final class FakeApiServer implements AutoCloseable {
     static final String NAMESPACE = "sessions";
 
     /// Each request's method and path, such as `POST pods`.
@@ -77,12 +77,12 @@ final class FakeApiServer implements AutoCloseable {
         }
     }
 
-    FakeApiServer() throws IOException {
+    public FakeApiServer() throws IOException {
         server.createContext("/", this::handle);
         server.start();
     }
 
-    Path writeKubeconfig(Path directory) throws IOException {
+    public Path writeKubeconfig(Path directory) throws IOException {
         return Files.writeString(directory.resolve("kubeconfig"), """
         current-context: test
         contexts: [{name: test, context: {cluster: fake, user: carrel}}]
