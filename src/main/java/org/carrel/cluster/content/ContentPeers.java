@@ -36,7 +36,7 @@ public record ContentPeers(Supplier<View> view, Nodes nodes, Supplier<List<Node>
         // A node that lags behind a revision closes apps, so it cannot wait for the membership. After a start or a
         // partition, the records arrive several seconds before their node is listed.
         boolean isUrgent = area != ContentArea.ARCHIVES;
-        Stream<Holder> members = reachable().stream()
+        List<Holder> members = reachable().stream()
                 .filter(node -> !isUrgent || node.hint().isPresent())
                 .sorted(Comparator.comparing((OtherNode node) -> node.hint().isEmpty())
                         .thenComparing(
@@ -44,13 +44,15 @@ public record ContentPeers(Supplier<View> view, Nodes nodes, Supplier<List<Node>
                 .map(node -> new Holder(
                         "node " + node.name(),
                         (_, digest, offset) ->
-                                at(node.name()).api(ContentSource.class).piece(area, digest, offset)));
-        if (!isUrgent) return members.toList();
+                                at(node.name()).api(ContentSource.class).piece(area, digest, offset)))
+                .toList();
+        // A node that has just started may be given a run before it lists any member.
+        if (!isUrgent && !members.isEmpty()) return members;
         Stream<Holder> unlisted = followed.get().stream()
                 .map(node -> new Holder(
                         "another node",
                         (_, digest, offset) -> node.api(ContentSource.class).piece(area, digest, offset)));
-        return Stream.concat(members, unlisted).toList();
+        return Stream.concat(members.stream(), unlisted).toList();
     }
 
     /// Returns the other nodes that are not marked as unreachable, in random order.

@@ -72,6 +72,16 @@ class SharedContentTest {
     }
 
     @Test
+    void a_node_that_lists_no_member_yet_downloads_archives_from_the_nodes_that_it_follows() throws Exception {
+        Digest digest = new Peer().files.put(new byte[] {1});
+        var cluster = new ContentPeers(() -> View.EMPTY, ContentPeers.NONE.nodes(), () -> peers);
+        var files = new ArchiveStore(directory.resolve("archives"), 0);
+        try (var archives = new SharedContent(ContentArea.ARCHIVES, files, () -> cluster, clock)) {
+            assertThat(archives.fetch(digest)).hasBinaryContent(new byte[] {1});
+        }
+    }
+
+    @Test
     void a_gateway_downloads_no_settings_that_are_too_large_to_read() throws Exception {
         assertThat(ContentArea.GATEWAY_SETTINGS.maxBytes()).isEqualTo(SharedSettings.MAX_BYTES);
         Digest tooLarge = new Peer().files.put(new byte[SharedSettings.MAX_BYTES + 1]);
