@@ -51,7 +51,7 @@ final class TransferQueue implements AutoCloseable {
             Semaphore permit = shortPermits;
             try {
                 CountDownLatch done = new CountDownLatch(1);
-                threads.submit(() -> {
+                threads.execute(() -> {
                     try {
                         transfer.run();
                     } finally {
