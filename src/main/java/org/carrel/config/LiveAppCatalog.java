@@ -502,7 +502,7 @@ public final class LiveAppCatalog implements AppCatalog, LiveBranding, AutoClose
             return entry.startProblem();
         try {
             Optional<String> startProblem = check(app);
-            checkCache.put(app.id(), new CachedCheck(app, startProblem, now));
+            checkCache.put(app.id(), new CachedCheck(app, startProblem, time.instant()));
             return startProblem;
         } catch (FileTimeoutException hangs) {
             return Optional.of(String.valueOf(hangs.getMessage()));

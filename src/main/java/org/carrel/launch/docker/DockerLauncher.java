@@ -56,6 +56,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     private static final String CREATED = "created";
     private static final String DEFAULT_NETWORK = "bridge";
     private static final String NO_NETWORK = "none";
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
     /// How long the list of containers is cached.
     private static final Duration LIST_CACHE_TTL = Duration.ofMillis(200);
 
@@ -80,6 +81,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
 
     private final ContainerHost host;
     private final DockerApi engine;
+    private final EngineProbe probe;
     private final DockerImages images;
     private final ContainerLogs logs;
     private final ContainerCgroups cgroups;
@@ -96,6 +98,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     public DockerLauncher(ContainerHost host, Optional<Path> login) {
         this.host = host;
         this.engine = new DockerApi(host::engine);
+        this.probe = new EngineProbe(engine, PROBE_TIMEOUT);
         this.images = new DockerImages(engine, login);
         this.logs = new ContainerLogs(engine);
         this.cgroups = new ContainerCgroups(engine);
@@ -116,7 +119,7 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
     @Override
     public Optional<String> problem(App app) {
         try {
-            if (isRootless(engine.get("/version"))) return Optional.of(ROOTLESS);
+            if (isRootless(probe.version())) return Optional.of(ROOTLESS);
             perl();
             Container container = app.launching().container().orElseThrow();
             return images.problem(container);
