@@ -25,7 +25,7 @@ import org.carrel.domain.text.Message;
 /// One thread at a time calls [#update]. The other methods never block.
 final class BranchCheckouts {
     private static final Message NO_COMMIT =
-            Message.plain("waiting for a gateway to choose a commit of the app's branch");
+            Message.of("source.no-commit", "waiting for a gateway to choose a commit of the app's branch");
 
     private final String key;
     private final Source source;
