@@ -188,14 +188,18 @@ class BackAndForthTest {
 
     /// Keeps the last line for each key in the store's logs. Every start compacts the log of published apps in the
     /// background, even a start that then fails (`PublishedAppStore.tidy`).
-    private static Map<String, String> compacted(Map<String, String> files) {
-        Map<String, String> result = new TreeMap<>(files);
-        result.replaceAll((name, content) -> {
-            if (!name.matches("store/[^/]+\\.jsonl")) return content;
-            Map<String, String> records = new TreeMap<>();
-            content.lines().forEach(line -> records.put(line.split(",\"value\":", 2)[0], line));
-            return String.join("\n", records.values());
-        });
+    /// The records are parsed, because each process writes the fields of a map in its own order.
+    private static Map<String, Object> compacted(Map<String, String> files) throws IOException {
+        Map<String, Object> result = new TreeMap<>(files);
+        for (var file : files.entrySet()) {
+            if (!file.getKey().matches("store/[^/]+\\.jsonl")) continue;
+            Map<String, JsonNode> records = new TreeMap<>();
+            for (String line : file.getValue().lines().toList()) {
+                JsonNode record = Json.readTree(line.getBytes(StandardCharsets.ISO_8859_1));
+                records.put(record.required("key").asText(), record);
+            }
+            result.put(file.getKey(), records);
+        }
         return result;
     }
 
