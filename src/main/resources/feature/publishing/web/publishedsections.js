@@ -26,6 +26,7 @@ const SECTIONS = [
   { id: "address", place: "settings", when: (app) => app.live, load: () => import("./publishedaddress.js") },
   { id: "secrets", place: "settings", load: () => import("./publishedsecrets.js") },
   { id: "memory", place: "settings", when: (app) => !/(static|script)$/.test(app.kind), load: () => import("./publishedmemory.js") },
+  { id: "options", place: "settings", load: () => import("./publishedoptions.js") },
   { id: "schedule", place: "content", when: (app) => /-(static|script)$/.test(app.kind), load: () => import("./publishedschedule.js") },
   { id: "processes", place: "content", when: isApi, load: () => import("./publishedprocesses.js") },
   { id: "visits", place: "use", when: (app) => app.offered, load: () => import("./publishedvisits.js") },

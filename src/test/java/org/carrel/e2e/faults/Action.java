@@ -56,6 +56,7 @@ enum Action {
     DELETE_OUTPUT(1, (it, at) -> it.content.deleteOutput(at), "deleteOutput"),
     SET_TITLE(1, (it, at) -> it.content.setTitle(at), "renamePublished"),
     SET_DESCRIPTION(1, (it, at) -> it.content.setDescription(at), "describePublished"),
+    SET_OPTION(1, (it, at) -> it.content.setOption(at), "setPublishedOption"),
     SET_TRUST(1, (it, at) -> it.content.setTrust(at, it.pick.oneIn(2)), "trustPublished"),
     CHANGE_VARIABLE(1, (it, at) -> it.content.changeVariable(at), "setVariables"),
 

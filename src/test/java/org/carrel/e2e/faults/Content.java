@@ -33,6 +33,7 @@ final class Content {
     private final Value description = field("description", "/description");
     private final Value variable = field("variable", "/variables/0");
     private final Value trust = field("trust", "/trusted");
+    private final Value rateLimit = new Value("the script's rate limit", Optional.empty(), this::readRateLimit);
     private final Set<String> deletedVersions = new HashSet<>();
     private final Set<String> deletedOutputs = new HashSet<>();
     private String key;
@@ -125,6 +126,12 @@ final class Content {
         return description.change(at, text, () -> send(at, "POST", "/description", Map.of("description", text)));
     }
 
+    String setOption(Gateway at) throws Exception {
+        String limit = String.valueOf(1 + model.nextNumber());
+        return rateLimit.change(
+                at, limit, () -> send(at, "POST", "/options", Map.of("name", "rate-limit", "value", limit)));
+    }
+
     String changeVariable(Gateway at) throws Exception {
         return pick.oneIn(2)
                 ? variable.change(at, "WORD", () -> send(at, "POST", "/variables", Map.of("set", Map.of("WORD", "x"))))
@@ -157,7 +164,7 @@ final class Content {
     }
 
     List<Value> values() {
-        return List.of(data, schedule, title, description, variable, trust);
+        return List.of(data, schedule, title, description, variable, trust, rateLimit);
     }
 
     List<String> wrongReaders() throws Exception {
@@ -196,6 +203,16 @@ final class Content {
                                 "the output of the run " + id);
             }
         return violations;
+    }
+
+    private String readRateLimit(Gateway at) throws Exception {
+        return at.show(scriptPath("/options"))
+                .path("options")
+                .valueStream()
+                .filter(it -> it.get("name").asText().equals("rate-limit"))
+                .map(it -> it.get("value").asText().replace("default", Value.REMOVED))
+                .findFirst()
+                .orElseThrow();
     }
 
     private String readPin(Gateway at) throws Exception {

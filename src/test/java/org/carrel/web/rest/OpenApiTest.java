@@ -232,6 +232,9 @@ class OpenApiTest {
         if (route.id().equals("setPublishedPicture"))
             return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .body("application/octet-stream", DetailsFixture.PNG);
+        if (route.id().equals("setPublishedOption"))
+            return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
+                    .json("{\"name\":\"origins\",\"add\":[\"*\"]}");
         if (route.id().equals("setSchedule"))
             return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .json(ScheduleFixture.DAILY);

@@ -36,6 +36,7 @@ import picocli.CommandLine.Parameters;
             DownloadSubcommand.class,
             DetailsSubcommand.class,
             MemorySubcommand.class,
+            OptionsSubcommand.class,
             ProcessesSubcommand.class,
             VisitsSubcommand.class,
             ScheduleSubcommand.class,

@@ -1,2 +1,2 @@
-/// The REST routes for a published app's picture, its memory limit and the download of its versions.
+/// The REST routes for a published app's picture, its memory limit, its options and the download of its versions.
 package org.carrel.feature.publishing.details;

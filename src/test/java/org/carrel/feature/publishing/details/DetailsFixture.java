@@ -15,6 +15,8 @@ import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.service.AppDetailsStore;
+import org.carrel.feature.publishing.service.ItemOptions;
+import org.carrel.feature.publishing.service.OptionEditor;
 import org.carrel.feature.publishing.service.PublishPeers;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 import org.carrel.feature.publishing.service.Publishing;
@@ -30,7 +32,7 @@ import org.carrel.support.Stores;
 import org.carrel.support.TestContent;
 import org.carrel.web.rest.Route;
 
-/// The routes for the picture, memory, visits and downloads of the app in [FakePublishing].
+/// The routes for the picture, memory, options, visits and downloads of the app in [FakePublishing].
 public final class DetailsFixture {
     /// An image of one pixel.
     public static final byte[] PNG = Base64.getDecoder()
@@ -47,9 +49,11 @@ public final class DetailsFixture {
         InstantSource time = () -> FakeAgent.NOW;
         UploadedFiles files = new UploadedFiles(apps, store, ARCHIVES, new PublishPeers(() -> ContentPeers.NONE));
         CallCounter calls = new CallCounter(apps.attach(Stores.map(DailyCalls.TYPE)), time);
+        ItemOptions options = new ItemOptions(apps, Stores.map(ItemOptions.TYPE));
         return Stream.of(
                         new UploadedFileResources(publishing, mapper, store, files, audit).routes(),
                         new MemoryResources(publishing, store, PublishingRules.DEFAULT, history.views()).routes(),
+                        new OptionResources(new OptionEditor(publishing, apps, options)).routes(),
                         new VisitResources(publishing, new VisitReport(history, calls, time)).routes())
                 .flatMap(List::stream)
                 .toList();

@@ -170,6 +170,7 @@ final class PublishingFixture implements AutoCloseable {
         final int number;
         final ReplicatedStore store;
         final PublishedAppStore appStore;
+        final ItemOptions options;
         final SharedContent archives;
         final AppDetailsStore details;
         final UploadedFiles uploads;
@@ -199,6 +200,7 @@ final class PublishingFixture implements AutoCloseable {
 
             store = Stores.on(disk(number), clock);
             appStore = new PublishedAppStore(store.map(PublishedAppStore.TYPE), accounts);
+            options = new ItemOptions(appStore, store.map(ItemOptions.TYPE));
             archives = new SharedContent(
                     ContentArea.ARCHIVES, new ArchiveStore(state.resolve("archives"), 0), others.peers(), clock);
             details = new AppDetailsStore(store.map(AppDetailsStore.TYPE), appStore, archives);

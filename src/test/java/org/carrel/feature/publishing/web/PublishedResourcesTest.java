@@ -99,6 +99,21 @@ class PublishedResourcesTest {
     }
 
     @Test
+    void a_malformed_change_of_an_option_is_a_bad_request() throws Exception {
+        for (String body : List.of(
+                "{}",
+                "{'name':'x'}",
+                "{'name':'keyless'}",
+                "{'name':'keyless','value':'yes'}",
+                "{'name':'origins','value':'*'}",
+                "{'name':'origins','add':[null]}",
+                "{'name':'keyless','value':'on','add':['*']}"))
+            assertThat(change("/options", body.replace('\'', '"')).status())
+                    .as(body)
+                    .isEqualTo(400);
+    }
+
+    @Test
     void a_public_app_stays_public_until_a_request_excludes_visitors_or_everybody() throws Exception {
         for (String field : List.of("visitors", "everybody")) {
             change("/permissions", "{\"visitors\":true}");
