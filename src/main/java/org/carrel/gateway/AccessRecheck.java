@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Repeats the access decisions of one request before more of its body or its download is passed on. Only the
-/// handler's thread uses an instance.
+/// Repeats the access decisions of one request before more of its body or its download is passed on. Only one
+/// thread at a time uses an instance.
 final class AccessRecheck {
     /// A fast transfer has thousands of pieces each second, and a decision may search all apps.
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -25,9 +25,13 @@ final class AccessRecheck {
     }
 
     void require() throws IOException {
-        isRevoked = isRevoked || !decisions.stream().allMatch(BooleanSupplier::getAsBoolean);
+        isRevoked = isRevoked || !isAllowed();
         checkedNanos = System.nanoTime();
         if (isRevoked) throw new IOException("the user lost access while the request was in progress");
+    }
+
+    boolean isAllowed() {
+        return decisions.stream().allMatch(BooleanSupplier::getAsBoolean);
     }
 
     boolean isRevoked() {

@@ -1,18 +1,27 @@
 package org.carrel.gateway;
 
+import org.carrel.gateway.files.ByteRange;
+
 /// Writes a body from memory only as fast as the client reads it, so that no client holds a whole copy.
 final class BodyWriter {
     private static final int PIECE_BYTES = 64 * 1024;
 
     private final GatewayClient client;
     private final byte[] body;
+    private final int end;
     private final Runnable whenWritten;
-    private int written;
+    private int position;
     private boolean stopped;
 
     BodyWriter(GatewayClient client, byte[] body, Runnable whenWritten) {
+        this(client, body, new ByteRange(0, body.length), whenWritten);
+    }
+
+    BodyWriter(GatewayClient client, byte[] body, ByteRange range, Runnable whenWritten) {
         this.client = client;
         this.body = body;
+        this.position = Math.toIntExact(range.start());
+        this.end = Math.toIntExact(range.end());
         this.whenWritten = whenWritten;
     }
 
@@ -26,13 +35,13 @@ final class BodyWriter {
     }
 
     private void write() {
-        while (!stopped && written < body.length && client.isWritable()) {
-            int piece = Math.min(PIECE_BYTES, body.length - written);
-            client.write(client.alloc().directBuffer(piece).writeBytes(body, written, piece));
-            written += piece;
+        while (!stopped && position < end && client.isWritable()) {
+            int piece = Math.min(PIECE_BYTES, end - position);
+            client.write(client.alloc().directBuffer(piece).writeBytes(body, position, piece));
+            position += piece;
         }
         if (!stopped) client.flush();
-        if (stopped || written < body.length) return;
+        if (stopped || position < end) return;
         stopped = true;
         whenWritten.run();
     }

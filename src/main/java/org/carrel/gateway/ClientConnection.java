@@ -196,6 +196,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
             case RoutingDecision.Proxy to -> worker.proxy.forward(this, request, to);
             case RoutingDecision.Call call -> ApiCallDispatcher.start(this, request, call, worker.leases);
             case RoutingDecision.Page page -> PageExchange.start(this, request, page);
+            case RoutingDecision.File(var file) -> FileExchange.start(this, request, file);
             case RoutingDecision.Script(var script) -> SharedScriptExchange.start(this, script);
             case RoutingDecision.Reply(var answer) -> ResponseEncoder.reply(this, request, answer);
             case RoutingDecision.Upgrade(var taker, var head) -> transferTo(taker, head);

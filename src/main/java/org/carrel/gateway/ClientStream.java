@@ -120,6 +120,7 @@ final class ClientStream implements GatewayClient, ServerStream.Listener, Stream
             case RoutingDecision.Proxy to -> worker.proxy.forward(this, request, to);
             case RoutingDecision.Call call -> ApiCallDispatcher.start(this, request, call, worker.leases);
             case RoutingDecision.Page page -> PageExchange.start(this, request, page);
+            case RoutingDecision.File(var file) -> FileExchange.start(this, request, file);
             case RoutingDecision.Script(var script) -> SharedScriptExchange.start(this, script);
             case RoutingDecision.Reply(var reply) -> ResponseEncoder.reply(this, request, reply);
             case RoutingDecision.Upgrade _ ->

@@ -6,8 +6,6 @@ import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -15,6 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.GZIPOutputStream;
 import org.carrel.base.Digests;
 import org.carrel.domain.session.SessionId;
+import org.carrel.gateway.files.MemoryCache;
 
 /// Compresses each distinct body once, and limits the memory for compression. All event loops share one instance.
 ///
@@ -22,46 +21,31 @@ import org.carrel.domain.session.SessionId;
 /// session can choose them freely (ADR 101).
 final class CompressionCache {
     private static final long MAX_SESSION_BYTES = 16 << 20;
-    private static final long MAX_CACHED_BYTES = 64 << 20;
     /// The approximate size of an entry without its content. Counting it also limits the number of entries.
     private static final int ENTRY_BYTES = 256;
 
     private final long maxReservedBytes;
-    private final long maxCachedBytes;
     private final Map<SessionId, Long> reservations = new HashMap<>();
-    private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final MemoryCache<String, Body> entries;
     /// Limits compression to one core. Event loops never take this lock.
     private final Lock compressor = new ReentrantLock(true);
     private long reservedBytes;
-    private long cachedBytes;
 
-    /// A compressed body, which stays in the cache until all of its readers have closed it. Slow clients
-    /// therefore cannot hold memory that the cache no longer counts.
-    final class Entry implements AutoCloseable {
+    /// A compressed body, which must be closed after use.
+    static final class Body extends MemoryCache.Entry {
         final String digest;
         final byte[] gzip;
-        private int readers;
 
-        private Entry(String digest, byte[] gzip) {
+        private Body(String digest, byte[] gzip) {
+            super((long) gzip.length + ENTRY_BYTES);
             this.digest = digest;
             this.gzip = gzip;
-        }
-
-        private long size() {
-            return (long) gzip.length + ENTRY_BYTES;
-        }
-
-        @Override
-        public void close() {
-            synchronized (CompressionCache.this) {
-                readers--;
-            }
         }
     }
 
     CompressionCache(long heapBytes) {
         this.maxReservedBytes = heapBytes / 8;
-        this.maxCachedBytes = Math.min(heapBytes / 16, MAX_CACHED_BYTES);
+        this.entries = new MemoryCache<>(heapBytes);
     }
 
     /// Reserves memory for a body that is about to be read. The caller must `release` a successful reservation.
@@ -80,40 +64,23 @@ final class CompressionCache {
 
     /// Opens the body's entry, or returns empty if the cache has no room. This method blocks.
     /// @param isGzip whether the app has already compressed the body
-    Optional<Entry> compress(byte[] body, boolean isGzip) {
+    Optional<Body> compress(byte[] body, boolean isGzip) {
         MessageDigest sha = Digests.sha256();
         // The same bytes are a different file if they are declared to be compressed.
         sha.update((byte) (isGzip ? 1 : 0));
         String digest = Base64.getUrlEncoder().withoutPadding().encodeToString(sha.digest(body));
-        Optional<Entry> known = open(digest);
+        Optional<Body> known = open(digest);
         if (known.isPresent()) return known;
         compressor.lock();
         try {
-            return open(digest).or(() -> add(new Entry(digest, isGzip ? body : gzip(body))));
+            return open(digest).or(() -> entries.add(digest, new Body(digest, isGzip ? body : gzip(body))));
         } finally {
             compressor.unlock();
         }
     }
 
-    synchronized Optional<Entry> open(String digest) {
-        Entry entry = entries.get(digest);
-        if (entry != null) entry.readers++;
-        return Optional.ofNullable(entry);
-    }
-
-    private synchronized Optional<Entry> add(Entry entry) {
-        long room = maxCachedBytes - entry.size();
-        if (room < 0) return Optional.empty();
-        for (Iterator<Entry> oldest = entries.values().iterator(); cachedBytes > room && oldest.hasNext(); ) {
-            Entry old = oldest.next();
-            if (old.readers > 0) continue;
-            oldest.remove();
-            cachedBytes -= old.size();
-        }
-        if (cachedBytes > room) return Optional.empty();
-        entries.put(entry.digest, entry);
-        cachedBytes += entry.size();
-        return open(entry.digest);
+    Optional<Body> open(String digest) {
+        return entries.open(digest);
     }
 
     private static byte[] gzip(byte[] body) {

@@ -13,6 +13,7 @@ import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.route.Addresses;
+import org.carrel.gateway.files.FileCache;
 import org.carrel.gateway.tls.ListenerTls;
 import org.carrel.peer.transport.FrontTunnels;
 import org.carrel.peer.transport.PeerWebSocketEndpoint;
@@ -35,9 +36,13 @@ final class GatewayContext {
     final GatewayMetrics metrics;
     final CompressionCache compression =
             new CompressionCache(Runtime.getRuntime().maxMemory());
+    final FileCache files = new FileCache(Runtime.getRuntime().maxMemory());
     final ScriptGrants scriptGrants = new ScriptGrants();
     final Semaphore pageSlots;
     final Semaphore eventSlots;
+
+    /// Files that are not cached have their own limit, so that readers cannot block the portal.
+    final Semaphore fileLookups;
     /// The permits for HTTP/2 streams beyond the first stream of each connection.
     final ConnectionPermits streamPermits;
     private final ConnectionPermits connections;
@@ -75,6 +80,7 @@ final class GatewayContext {
         this.pages = pages;
         this.metrics = metrics;
         this.pageSlots = new Semaphore(limits.counts().concurrentPages());
+        this.fileLookups = new Semaphore(limits.counts().concurrentPages());
         this.eventSlots = new Semaphore(limits.counts().eventStreams());
         this.streamPermits = new ConnectionPermits(limits.counts(), this::isTrusted);
         this.connections = new ConnectionPermits(limits.counts(), this::isTrusted);

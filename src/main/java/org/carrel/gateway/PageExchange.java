@@ -95,6 +95,7 @@ final class PageExchange implements Exchange, EventStream.Responder {
         switch (answer) {
             case Answer.Whole whole -> respond(whole);
             case Answer.Download _ -> {}
+            case Answer.File file -> client.loop().run(() -> passToFileServer(file));
             case Answer.Events endless -> {
                 Feed<Answer.Event> feed = endless.feed();
                 EventStream events = new EventStream(client, parts, this, feed, http11);
@@ -129,6 +130,12 @@ final class PageExchange implements Exchange, EventStream.Responder {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void passToFileServer(Answer.File file) {
+        if (over) return;
+        over = true;
+        FileExchange.start(client, client.request(), file.onlyWhile(access::isAllowed));
     }
 
     private void stopDownload() {

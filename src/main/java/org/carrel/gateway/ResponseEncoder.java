@@ -28,6 +28,7 @@ final class ResponseEncoder {
             Map.entry(201, "Created"),
             Map.entry(202, "Accepted"),
             Map.entry(204, "No Content"),
+            Map.entry(206, "Partial Content"),
             Map.entry(302, "Found"),
             Map.entry(303, "See Other"),
             Map.entry(304, "Not Modified"),
@@ -41,7 +42,9 @@ final class ResponseEncoder {
             Map.entry(408, "Request Timeout"),
             Map.entry(409, "Conflict"),
             Map.entry(410, "Gone"),
+            Map.entry(412, "Precondition Failed"),
             Map.entry(413, "Content Too Large"),
+            Map.entry(416, "Range Not Satisfiable"),
             Map.entry(417, "Expectation Failed"),
             Map.entry(421, "Misdirected Request"),
             Map.entry(426, "Upgrade Required"),
@@ -75,9 +78,13 @@ final class ResponseEncoder {
 
     /// Sends a complete response immediately.
     static void reply(GatewayClient client, RawRequest request, Answer.Whole answer) {
+        reply(client, request.isMethod("HEAD"), answer);
+    }
+
+    static void reply(GatewayClient client, boolean isHead, Answer.Whole answer) {
         client.onResponseStart(answer.status());
         boolean close = client.isLastRequest() || !client.isBodyRead();
-        client.write(encode(client.loop(), client.alloc(), answer, request.isMethod("HEAD"), close));
+        client.write(encode(client.loop(), client.alloc(), answer, isHead, close));
         client.flush();
         client.onResponseComplete(true);
     }
@@ -128,11 +135,11 @@ final class ResponseEncoder {
     }
 
     /// Encodes the head of a successful response whose body is written separately.
-    static ByteBuf head(GatewayClient client, List<Header> headers, int length) {
-        ByteArrayBuilder out = start(client.loop().out.clear(), 200);
+    static ByteBuf head(GatewayClient client, int status, List<Header> headers, long length) {
+        ByteArrayBuilder out = start(client.loop().out.clear(), status);
         headers.forEach(header -> appendHeader(out, header));
-        appendHeader(out, new Header("Content-Length", Integer.toString(length)));
-        end(out, client.isLastRequest());
+        appendHeader(out, new Header("Content-Length", Long.toString(length)));
+        end(out, client.isLastRequest() || !client.isBodyRead());
         return client.loop().copyOutput(client.alloc(), 0);
     }
 

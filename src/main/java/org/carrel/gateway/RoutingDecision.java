@@ -19,7 +19,10 @@ sealed interface RoutingDecision {
 
     /// Sends one of the [SharedScripts].
     /// @param script an open entry, which must be closed after use
-    record Script(CompressionCache.Entry script) implements RoutingDecision {}
+    record Script(CompressionCache.Body script) implements RoutingDecision {}
+
+    /// Passes the request to the file server.
+    record File(Answer.File file) implements RoutingDecision {}
 
     /// Passes the request to a page handler or the REST API.
     /// @param identity the requester's identity, which may be anonymous

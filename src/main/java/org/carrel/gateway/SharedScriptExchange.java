@@ -15,21 +15,21 @@ final class SharedScriptExchange implements Exchange {
             new Header("X-Content-Type-Options", "nosniff"));
 
     private final GatewayClient client;
-    private final CompressionCache.Entry script;
+    private final CompressionCache.Body script;
     private final BodyWriter writer;
 
-    private SharedScriptExchange(GatewayClient client, CompressionCache.Entry script) {
+    private SharedScriptExchange(GatewayClient client, CompressionCache.Body script) {
         this.client = client;
         this.script = script;
         this.writer = new BodyWriter(client, script.gzip, this::finish);
     }
 
     /// @param script an open entry, which the exchange closes
-    static void start(GatewayClient client, CompressionCache.Entry script) {
+    static void start(GatewayClient client, CompressionCache.Body script) {
         SharedScriptExchange exchange = new SharedScriptExchange(client, script);
         client.startExchange(exchange);
         client.onResponseStart(200);
-        client.write(ResponseEncoder.head(client, HEADERS, script.gzip.length));
+        client.write(ResponseEncoder.head(client, 200, HEADERS, script.gzip.length));
         exchange.writer.resume();
     }
 

@@ -111,7 +111,7 @@ final class SharedScripts {
         SessionId session = page.get().id();
         String digest = path.substring(0, slash);
         if (StaticText.allowsGzip(request) && parts.scriptGrants.redeem(session, client.remote(request), digest)) {
-            Optional<CompressionCache.Entry> script = parts.compression.open(digest);
+            Optional<CompressionCache.Body> script = parts.compression.open(digest);
             if (script.isPresent()) return new RoutingDecision.Script(script.get());
         }
         String origin = page.get().ownOrigin()

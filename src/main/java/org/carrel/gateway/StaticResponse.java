@@ -36,7 +36,7 @@ final class StaticResponse implements ChunkTracker.Sink {
     private final boolean isShared;
     private byte[] body;
     private int received;
-    private CompressionCache.@Nullable Entry entry;
+    private CompressionCache.@Nullable Body entry;
     private @Nullable BodyWriter writer;
     private boolean compressing;
     private boolean closed;
@@ -96,7 +96,7 @@ final class StaticResponse implements ChunkTracker.Sink {
     }
 
     private void respond(RawResponse response) {
-        CompressionCache.Entry file = entry;
+        CompressionCache.Body file = entry;
         boolean close = client.isLastRequest();
         if (file != null && isShared && file.gzip.length >= MIN_SHARED_BYTES) {
             Answer.Whole redirect = new SharedScripts(loop.parts)

@@ -5,8 +5,8 @@
 /// 2. `ClientConnection` reads the request. `RequestReader` splits heads from bodies, and `RawRequest` parses a head.
 /// 3. `RequestRouter` gets the user from `ClientIdentity` and the destination from `Addresses`. It returns a
 ///    `RoutingDecision`, but does not act on it.
-/// 4. `ClientConnection` uses `ResponseEncoder` for a direct reply, `PageExchange` for a page, or `ReverseProxy` for
-///    a session.
+/// 4. `ClientConnection` uses `ResponseEncoder` for a direct reply, `PageExchange` for a page, `FileExchange` for a
+///    document, or `ReverseProxy` for a session.
 /// 5. `ReverseProxy` finds the user's `HeldLease` for the session, or requests a lease through `PendingAdmission`.
 /// 6. `ProxyExchange` sends the request over an idle `UpstreamConnection` of the lease, or over a new one from
 ///    `UpstreamDialer`. `HeadRewriters` rewrites the headers.

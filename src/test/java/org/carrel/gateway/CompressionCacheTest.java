@@ -5,7 +5,7 @@ import static org.carrel.gateway.support.GatewayFixture.ADA_SESSION;
 import static org.carrel.gateway.support.GatewayFixture.BEN_SESSION;
 
 import java.util.Random;
-import org.carrel.gateway.CompressionCache.Entry;
+import org.carrel.gateway.CompressionCache.Body;
 import org.junit.jupiter.api.Test;
 
 class CompressionCacheTest {
@@ -24,8 +24,8 @@ class CompressionCacheTest {
 
     @Test
     void a_full_cache_evicts_only_entries_without_readers() {
-        Entry first = add(1);
-        Entry second = add(2);
+        Body first = add(1);
+        Body second = add(2);
         assertThat(cache.compress(file(3), false)).isEmpty();
         second.close();
         assertThat(cache.compress(file(3), false)).isPresent();
@@ -43,7 +43,7 @@ class CompressionCacheTest {
         assertThat(large.reserve(BEN_SESSION, 5 << 20)).isTrue();
     }
 
-    private Entry add(int seed) {
+    private Body add(int seed) {
         return cache.compress(file(seed), false).orElseThrow();
     }
 

@@ -57,6 +57,7 @@ import org.carrel.gateway.GatewayMetrics.Refusal;
 import org.carrel.gateway.http2.Http2Limits;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.support.Backend;
+import org.carrel.gateway.support.DirectoryTree;
 import org.carrel.gateway.support.FakeApi;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawHttp2Client;
@@ -168,6 +169,25 @@ class Http2Test {
         Stream stream = client.open(true, to(stage.portal(), "GET", "/file")).pauseReading();
         client.await(() -> stream.received() == WINDOW);
         assertThat(stream.resumeReading().body()).isEqualTo(LARGE);
+    }
+
+    @Test
+    void published_files_wait_for_the_flow_control_window(@TempDir Path directory) throws Exception {
+        connect();
+        stage.withPortal(request -> new Answer.File(
+                new DirectoryTree(directory, ""), request.head().path(), Answer.File.Use.PAGE, () -> true));
+        for (String content : List.of(LARGE, LARGE.substring(0, 200_000))) {
+            String path = "/" + content.length();
+            Files.writeString(directory.resolve(path.substring(1)), content);
+            Stream stream = client.open(true, to(stage.portal(), "GET", path)).pauseReading();
+            client.await(() -> stream.received() == WINDOW);
+            assertThat(client.open(true, to(stage.portal(), "HEAD", path)).header("content-length"))
+                    .contains("" + content.length());
+            assertThat(client.open(true, to(stage.portal(), "GET", path, "range", "bytes=1-3"))
+                            .body())
+                    .isEqualTo("bcd");
+            assertThat(stream.resumeReading().body()).isEqualTo(content);
+        }
     }
 
     @Test

@@ -3,11 +3,11 @@ package org.carrel.base.http;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /// The HTTP response that a handler returns.
 public sealed interface Answer {
@@ -37,6 +37,8 @@ public sealed interface Answer {
     record Download(String fileName, String contentType, OptionalLong length, Content content, Closeable source)
             implements Answer {
         public static final String BINARY = "application/octet-stream";
+        public static final Header SANDBOX =
+                new Header("Content-Security-Policy", "default-src 'none'; sandbox allow-downloads");
 
         /// Writes a download. Writing blocks while the client is slow, and fails if the client has disconnected.
         @FunctionalInterface
@@ -52,23 +54,46 @@ public sealed interface Answer {
             this(fileName, length, content, () -> {});
         }
 
-        /// Returns headers that keep an uploaded page or script from running on the portal's origin. The file name
-        /// is sent in UTF-8 and, for clients such as curl, also in ASCII (RFC 6266, section 4.3).
+        /// Returns headers that keep an uploaded page or script from running on the portal's origin.
         public List<Header> headers() {
-            String ascii = fileName.replaceAll("[^A-Za-z0-9._ -]", "_");
-            String encoded = URLEncoder.encode(fileName, StandardCharsets.UTF_8)
-                    .replace("+", "%20")
-                    .replace("*", "%2A");
             return List.of(
                     new Header("Content-Type", contentType),
-                    new Header(
-                            "Content-Disposition",
-                            "attachment; filename=\"" + ascii + "\"; filename*=UTF-8''" + encoded),
+                    FileNames.disposition("attachment", fileName),
                     new Header("X-Content-Type-Options", "nosniff"),
-                    new Header("Content-Security-Policy", "default-src 'none'; sandbox allow-downloads"),
+                    SANDBOX,
                     new Header("Cross-Origin-Resource-Policy", "same-origin"),
                     new Header("Cache-Control", "no-store"),
                     new Header("X-Accel-Buffering", "no"));
+        }
+    }
+
+    /// Passes a permitted request to the gateway's file server, which also answers if the file does not exist.
+    /// @param path the end of the request's path, which is percent-encoded and starts with a slash
+    /// @param isAllowed repeats the access decision during a transfer, without blocking
+    /// @param headers additional headers for the response
+    record File(FileTree tree, String path, Use use, BooleanSupplier isAllowed, List<Header> headers)
+            implements Answer {
+        public enum Use {
+            /// A browser shows the file and runs its scripts.
+            PAGE,
+            /// A browser saves the file, and no page can load it as a script or a style sheet.
+            SANDBOXED,
+            /// Like `SANDBOXED`, but with the real type, because no page can load a script with a key.
+            WITH_KEY
+        }
+
+        public File(FileTree tree, String path, Use use, BooleanSupplier isAllowed) {
+            this(tree, path, use, isAllowed, List.of());
+        }
+
+        public File with(String name, String value) {
+            List<Header> more = new ArrayList<>(headers);
+            more.add(new Header(name, value));
+            return new File(tree, path, use, isAllowed, more);
+        }
+
+        public File onlyWhile(BooleanSupplier condition) {
+            return new File(tree, path, use, () -> condition.getAsBoolean() && isAllowed.getAsBoolean(), headers);
         }
     }
 

@@ -75,7 +75,8 @@ public interface Request {
     default void awaitBody() throws IOException {}
 
     /// Repeats an access decision while the body is read or a download is sent, and ends the request once the result
-    /// is false. The decision runs on the handler's thread. The gateway itself checks a cookie or a token again.
+    /// is false. The decision runs on the handler's thread, or on an event loop after an `Answer.File`. The gateway
+    /// itself checks a cookie or a token again.
     default void recheckWith(BooleanSupplier isAllowed) {}
 
     /// Returns at most 1000 decoded query parameters. If a name is repeated, its first value is used.

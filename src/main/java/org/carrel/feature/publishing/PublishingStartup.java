@@ -23,7 +23,7 @@ import org.carrel.feature.publishing.content.ApiDirectory;
 import org.carrel.feature.publishing.content.ApiLoads;
 import org.carrel.feature.publishing.content.ApiProcesses;
 import org.carrel.feature.publishing.content.ContentAccess;
-import org.carrel.feature.publishing.content.StaticContent;
+import org.carrel.feature.publishing.content.DocumentFiles;
 import org.carrel.feature.publishing.details.MemoryResources;
 import org.carrel.feature.publishing.details.OptionResources;
 import org.carrel.feature.publishing.details.UploadedFileResources;
@@ -115,6 +115,7 @@ final class PublishingStartup implements Feature.Startup {
     private final ReleaseFiles files;
     private final LocalToolchain toolchain;
     private final OutputFiles outputs;
+    private final DocumentFiles documents;
     private final ReportsStartup reports;
     private final ReleaseInstaller installer;
     private final PublishedReleases releases;
@@ -164,6 +165,7 @@ final class PublishingStartup implements Feature.Startup {
         node.extensions.provide(ArchiveLimit.class, new ArchiveLimit(rules.sizeBytes()));
         node.extensions.provide(PathModeRule.class, catalog);
         outputs = new OutputFiles(new OutputFiles.Parts(store, runs, archives, files, toolchain.renderer(), others));
+        documents = new DocumentFiles(installer, outputs);
         catalog.serveOutputs(outputs::of);
         reports = new ReportsStartup(node, new Reports(store, runs, outputs, isPathMode()));
         node.extensions.provide(AlertSource.class, store::activeAlerts);
@@ -236,11 +238,7 @@ final class PublishingStartup implements Feature.Startup {
         web.addCompatibilityApi(
                 ContentUrlHandler::handles,
                 _ -> new ContentUrlHandler(
-                        publishing,
-                        node.users.auth.identities(),
-                        InstantSource.system(),
-                        access,
-                        new StaticContent(installer, outputs::current)));
+                        publishing, node.users.auth.identities(), InstantSource.system(), access, documents));
     }
 
     private Publishing serve(Agent agent, ClusterServices cluster) {

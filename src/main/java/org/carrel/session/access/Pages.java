@@ -23,4 +23,10 @@ public interface Pages {
     /// problem, a fetch gets problem+json, and a WebSocket upgrade gets only a status.
     Answer proxyError(Request request, Destination.InSession destination, ProxyFailure failure)
             throws IOException, InterruptedException;
+
+    /// Returns a page that makes the browser save a file. Unlike the other methods, this one must not block.
+    /// @param languages the request's `Accept-Language` header
+    default Answer.Whole download(String fileName, String url, String languages) {
+        return Answer.redirect(302, url);
+    }
 }

@@ -197,14 +197,21 @@ public final class PageWriter {
 
     /// Returns the message bundle for the browser's language.
     Map<String, String> messages(RequestHead head) {
-        return bundles.getOrDefault(language(head), Map.of());
+        return messages(language(head));
+    }
+
+    Map<String, String> messages(String language) {
+        return bundles.getOrDefault(language, Map.of());
+    }
+
+    private String language(RequestHead head) {
+        return language(head.header("Accept-Language").orElse(""));
     }
 
     /// Returns the first language in Accept-Language that the portal offers. Weights are ignored, because browsers
     /// list the preferred language first.
-    private String language(RequestHead head) {
+    String language(String accepted) {
         Set<String> offered = branded.languages().keySet();
-        String accepted = head.header("Accept-Language").orElse("");
         for (String range :
                 accepted.substring(0, Math.min(accepted.length(), 200)).split(",")) {
             String language = range.strip().split("[-;]", 2)[0].toLowerCase(Locale.ROOT);

@@ -115,6 +115,12 @@ public final class PortalPages implements Pages {
         return sessionPages.unavailable.answer(request, destination, failure);
     }
 
+    @Override
+    public Answer.Whole download(String fileName, String url, String languages) {
+        String language = responses.writer().language(languages);
+        return DownloadPage.of(fileName, url, language, responses.writer().messages(language));
+    }
+
     private List<Row> publicRoutes(ProviderPages providers, FrameSignInPages frameSignIn) {
         return List.of(
                 PageRoutes.publicPage(

@@ -53,6 +53,7 @@ public final class ApiServer implements AutoCloseable {
                         file.content().writeTo(exchange.getResponseBody());
                     }
                 }
+                case Answer.File _ -> throw new AssertionError("only the gateway serves published files");
                 case Answer.Events events -> write(exchange, events);
             }
         } catch (InterruptedException stopped) {

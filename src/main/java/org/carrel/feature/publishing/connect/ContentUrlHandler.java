@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.carrel.auth.identity.SignedTokens;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Handler;
@@ -21,13 +22,14 @@ import org.carrel.feature.publishing.content.ContentAccess;
 import org.carrel.feature.publishing.content.ContentFiles;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.web.page.DeepLink;
 
 /// Answers the requests below `/content/` that the gateway does not forward to an API's process:
 /// * A browser is redirected to the URL that starts the app.
-/// * A member of the audience with a key gets the files of static content.
+/// * A member of the audience with a key gets the files of static content. Public files need no key.
 /// * A publishing client learns whether a version is built. That check needs no session, because every built version
 ///   has already passed a test start.
 public final class ContentUrlHandler implements Handler {
@@ -102,6 +104,15 @@ public final class ContentUrlHandler implements Handler {
 
     private Answer answerProgram(Request request, ContentPath path)
             throws PublishRefusal, IOException, InterruptedException {
+        Optional<ContentAccess.Item> open = findPublicFiles(path.name());
+        if (open.isPresent() && !path.preview() && !ConnectAuthenticator.hasCredentials(request)) {
+            String guid = open.get().app().guid();
+            return file(
+                    open.get(),
+                    path,
+                    Answer.File.Use.SANDBOXED,
+                    () -> findPublicFiles(guid).isPresent());
+        }
         Principal caller = authenticator.reader(request);
         Optional<ContentAccess.Item> item =
                 access.find(path.name()).filter(it -> !path.preview() && access.admits(caller, it));
@@ -112,11 +123,29 @@ public final class ContentUrlHandler implements Handler {
         PublishedApp app = item.get().app();
         AppVersion version = builtVersion(app, path);
         if (!version.release().orElseThrow().isStatic()) return status(app, request, path);
-        if (!isRead(request)) throw new PublishRefusal(405, "static content supports only GET and HEAD requests");
-        access.recordCall(item.get());
-        request.recheckWith(() ->
-                access.find(app.guid()).filter(it -> access.admits(caller, it)).isPresent());
-        return files.answer(request, app, version, path.isRoot() ? "/" : path.rest());
+        BooleanSupplier isAllowed = () ->
+                access.find(app.guid()).filter(it -> access.admits(caller, it)).isPresent();
+        return file(item.get(), path, Answer.File.Use.WITH_KEY, isAllowed)
+                .with("Cross-Origin-Resource-Policy", "same-origin");
+    }
+
+    private Optional<ContentAccess.Item> findPublicFiles(String name) {
+        return access.find(name)
+                .filter(it -> !access.needsKey(it))
+                .filter(it -> it.app()
+                        .history()
+                        .live()
+                        .flatMap(AppVersion::release)
+                        .filter(Release::isStatic)
+                        .isPresent());
+    }
+
+    private Answer.File file(ContentAccess.Item item, ContentPath path, Answer.File.Use use, BooleanSupplier isAllowed)
+            throws PublishRefusal {
+        AppVersion version = builtVersion(item.app(), path);
+        if (!item.app().audienceMayRead(version)) throw ContentFiles.notFound();
+        access.recordCall(item);
+        return new Answer.File(files.current(item.app(), version), path.isRoot() ? "/" : path.rest(), use, isAllowed);
     }
 
     private static Answer status(PublishedApp app, Request request, ContentPath path) throws PublishRefusal {

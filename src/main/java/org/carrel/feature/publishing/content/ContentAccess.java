@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.carrel.auth.identity.Identities.Identity.Known;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.app.Audience;
@@ -73,6 +74,11 @@ public final class ContentAccess {
 
     public boolean admits(Principal caller, Item item) {
         return AccessPolicy.mayCall(caller, item.audience(), users);
+    }
+
+    /// Returns whether the item's files are closed to anonymous requests.
+    public boolean needsKey(Item item) {
+        return !admits(Known.ANYBODY.principal(), item) || item.app().isPin();
     }
 
     public void recordCall(Item item) {

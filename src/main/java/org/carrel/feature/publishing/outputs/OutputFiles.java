@@ -2,7 +2,6 @@ package org.carrel.feature.publishing.outputs;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ import org.carrel.domain.content.RetryPace;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Output;
 import org.carrel.feature.publishing.model.PublishedApp;
-import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunHistory;
 import org.carrel.feature.publishing.runs.RunStore;
@@ -102,21 +100,22 @@ public final class OutputFiles implements ContentUser {
                                 new Output(run.id(), run.result().orElseThrow().at(), version, files)));
     }
 
-    /// Returns the release that viewers of a built version see now.
-    public Release current(PublishedApp app, AppVersion version)
-            throws PublishRefusal, IOException, InterruptedException {
+    /// Returns the archive that viewers of a built version should see, without blocking.
+    public Digest newest(PublishedApp app, AppVersion version) {
+        return latestOutput(app, version).orElse(version.release().orElseThrow().files());
+    }
+
+    /// Like `newest`, but skips the outputs that have not reached this node.
+    public Digest newestAvailable(PublishedApp app, AppVersion version) throws InterruptedException {
+        Optional<Digest> wanted = latestOutput(app, version);
         // A node with an engine downloads files only when they are requested.
-        if (parts.others().hasLocalEngine()) {
-            Optional<Digest> wanted =
-                    parts.runs().of(app.guid()).latestOutput(version.id()).flatMap(Run::output);
-            if (wanted.isPresent()) parts.archives().fetchIfDue(wanted.get(), RetryPace.SLOWING);
-        }
-        Release built = version.release().orElseThrow();
-        Optional<Digest> output = newestStored(app, version);
-        if (output.isEmpty()) return built;
-        Map<String, String> runtime = new HashMap<>(built.runtime());
-        runtime.put("entry", parts.renderer().startPage(parts.files().tree(output.get())));
-        return new Release(output.get(), built.packages(), runtime);
+        if (wanted.isPresent() && parts.others().hasLocalEngine())
+            parts.archives().fetchIfDue(wanted.get(), RetryPace.SLOWING);
+        return newestStored(app, version).orElse(version.release().orElseThrow().files());
+    }
+
+    private Optional<Digest> latestOutput(PublishedApp app, AppVersion version) {
+        return parts.runs().of(app.guid()).latestOutput(version.id()).flatMap(Run::output);
     }
 
     /// Returns the directory with the output's files, which are downloaded first if necessary.
@@ -127,6 +126,15 @@ public final class OutputFiles implements ContentUser {
             throw new PublishRefusal(503, "no reachable server has this output; try again later");
         }
         return parts.files().tree(output.files());
+    }
+
+    /// Returns the name of the start page in an output's directory.
+    public String startPage(Path directory) throws IOException {
+        try {
+            return parts.renderer().startPage(directory);
+        } catch (PublishRefusal damaged) {
+            throw new IOException(damaged.reason(), damaged);
+        }
     }
 
     private Optional<Digest> newestStored(PublishedApp app, AppVersion version) {

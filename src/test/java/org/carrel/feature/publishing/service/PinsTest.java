@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,8 +18,8 @@ import java.util.Set;
 import org.carrel.auth.identity.SignedTokens.Claim;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Answer;
+import org.carrel.base.http.FileTree;
 import org.carrel.base.http.Handler;
-import org.carrel.base.http.Header;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.base.json.Json;
 import org.carrel.domain.access.AccessRule;
@@ -30,12 +30,14 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.connect.ConnectApi;
 import org.carrel.feature.publishing.connect.ContentUrlHandler;
 import org.carrel.feature.publishing.content.ContentAccess;
-import org.carrel.feature.publishing.content.StaticContent;
+import org.carrel.feature.publishing.content.DocumentFiles;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
+import org.carrel.feature.publishing.outputs.OutputFiles;
+import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.feature.publishing.scaling.ScalingFixture;
 import org.carrel.support.AccessMatrix;
 import org.carrel.support.TarGz;
@@ -78,9 +80,15 @@ class PinsTest {
                 _ -> new Claim.Unknown(),
                 lab.clock,
                 new ContentAccess(node.appStore, UserStatuses.NONE, _ -> {}),
-                new StaticContent(
+                new DocumentFiles(
                         node.service.installer(),
-                        (_, version) -> version.release().orElseThrow()));
+                        new OutputFiles(new OutputFiles.Parts(
+                                node.appStore,
+                                new RunStore(node.store.map(RunStore.TYPE)),
+                                node.archives,
+                                node.files,
+                                null,
+                                node.others))));
         gateway = request -> (ConnectApi.handles(request.head().path()) ? api : urls).answer(request);
         PublishedApp app = publishing.create(OWNER, "cars", "Road tests");
         publishing.permit(
@@ -175,17 +183,37 @@ class PinsTest {
     }
 
     @Test
-    void files_are_sandboxed_and_hidden_files_are_not_served() throws Exception {
+    void public_files_need_no_key_until_the_item_is_closed() throws Exception {
+        int withdrawn = publish(PAGES, "withdrawn");
         publish(PAGES, "page");
-        var page = (Answer.Download)
-                gateway.answer(TestRequest.get(files + "a%20+b/").by(READER, AuthMethod.TOKEN));
-        assertThat(page.headers())
-                .contains(new Header("Content-Type", "text/html"))
-                .anyMatch(it -> it.name().equals("Content-Security-Policy")
-                        && it.value().contains("sandbox"));
-        for (String name : List.of(
-                ".env", "%2eenv", "manifest.json", "manifest.json/", "a%20+b/%2e%2e/data.txt", "%00", "%x", "none"))
-            assertThat(get(READER, files + name)).as(name).startsWith("404");
+        TestRequest request = TestRequest.get(files + "data.txt");
+        assertThat(text(gateway.answer(request))).startsWith("401");
+        publishing.setPublic(OWNER, guid, true);
+        var file = (Answer.File) gateway.answer(request);
+        assertThat(text(file)).isEqualTo("200 page");
+        assertThat(file.use()).isEqualTo(Answer.File.Use.SANDBOXED);
+        assertThat(text(gateway.answer(request.with("Authorization", "Key revoked"))))
+                .startsWith("401");
+        for (String version : List.of("_rev", "_bundle"))
+            assertThat(text(gateway.answer(TestRequest.get(files + version + withdrawn + "/data.txt"))))
+                    .startsWith("40");
+        assertThat(file.isAllowed().getAsBoolean()).isTrue();
+        publishing.setPublic(OWNER, guid, false);
+        assertThat(file.isAllowed().getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void the_source_of_a_public_app_is_not_a_public_file() throws Exception {
+        publish(Map.of(), "source");
+        publishing.setPublic(OWNER, guid, true);
+        assertThat(text(gateway.answer(TestRequest.get(files + "app.R")))).startsWith("401");
+    }
+
+    @Test
+    void private_files_need_a_key_and_are_not_served_as_pages() throws Exception {
+        publish(PAGES, "page");
+        var file = (Answer.File) gateway.answer(TestRequest.get(files).by(READER, AuthMethod.TOKEN));
+        assertThat(file.use()).isEqualTo(Answer.File.Use.WITH_KEY);
         AccessMatrix.check(
                 gateway, TestRequest.get(files + "data.txt"), AccessRule.CONTENT, it -> !it.startsWith("200"));
     }
@@ -239,7 +267,7 @@ class PinsTest {
 
     private static byte[] bundle(String data) throws IOException {
         TarGz archive = new TarGz().file("manifest.json", "{}");
-        for (String name : List.of("app.R", "data.txt", ".env", "a +b/index.html")) archive = archive.file(name, data);
+        for (String name : List.of("app.R", "data.txt")) archive = archive.file(name, data);
         return archive.bytes();
     }
 
@@ -253,11 +281,19 @@ class PinsTest {
 
     /// Returns the status and the body.
     private String send(Principal who, TestRequest request) throws Exception {
-        Answer answer = gateway.answer(request.with("User-Agent", userAgent).by(who, AuthMethod.TOKEN));
+        return text(gateway.answer(request.with("User-Agent", userAgent).by(who, AuthMethod.TOKEN)));
+    }
+
+    private static String text(Answer answer) throws Exception {
         if (answer instanceof Answer.Whole whole)
             return whole.status() + " " + new String(whole.body(), StandardCharsets.UTF_8);
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        ((Answer.Download) answer).content().writeTo(body);
-        return "200 " + body.toString(StandardCharsets.UTF_8);
+        var file = (Answer.File) answer;
+        FileTree.Local tree = file.tree().open();
+        return "200 "
+                + Files.readString(tree.directory()
+                        .resolve(
+                                file.path().equals("/")
+                                        ? tree.startPage()
+                                        : file.path().substring(1)));
     }
 }

@@ -538,7 +538,7 @@ class RunOutputsTest {
 
     private String shown() throws Exception {
         return Files.readString(
-                gateway.files.tree(outputs.current(app(), live()).files()).resolve("app.R"));
+                gateway.files.tree(outputs.newestAvailable(app(), live())).resolve("app.R"));
     }
 
     private void permit(UserId... users) throws Exception {

@@ -1,0 +1,58 @@
+package org.carrel.feature.publishing.content;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.carrel.base.http.FileTree;
+import org.carrel.domain.Digest;
+import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.Output;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Release;
+import org.carrel.feature.publishing.outputs.OutputFiles;
+import org.carrel.feature.publishing.service.ReleaseInstaller;
+
+/// Tells the gateway's file server where the files of documents and pins are. The caller must check access.
+public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) implements ContentFiles {
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30);
+
+    @Override
+    public FileTree current(PublishedApp app, AppVersion version) {
+        return new FileTree() {
+            @Override
+            public String id() {
+                return outputs.newest(app, version).value();
+            }
+
+            @Override
+            public Local open() throws IOException, InterruptedException {
+                return unpack(version, outputs.newestAvailable(app, version));
+            }
+        };
+    }
+
+    /// Returns the files of one run, without blocking.
+    public FileTree of(Output output) {
+        return new FileTree() {
+            @Override
+            public String id() {
+                return output.files().value();
+            }
+
+            @Override
+            public Local open() throws IOException, InterruptedException {
+                return unpack(output.version(), output.files());
+            }
+        };
+    }
+
+    private FileTree.Local unpack(AppVersion version, Digest files) throws IOException, InterruptedException {
+        Path directory = installer
+                .awaitTree(files, FETCH_TIMEOUT)
+                .orElseThrow(() -> new IOException("the files are still being downloaded or unpacked"));
+        Release built = version.release().orElseThrow();
+        String startPage =
+                files.equals(built.files()) ? built.runtime().getOrDefault("entry", "") : outputs.startPage(directory);
+        return new FileTree.Local(files.value(), directory, startPage);
+    }
+}
