@@ -2,10 +2,13 @@ package org.carrel.web.page;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.route.SafePath;
 import org.carrel.domain.user.Principal;
 
 /// Redirects JupyterHub's `/hub/user-redirect/PATH` to that path in the user's Jupyter session. Course pages contain
@@ -15,6 +18,22 @@ record JupyterHubLinks(PageResponses responses, AppCatalog catalog) {
 
     /// The kind of app that these links open. An app that also has this name is preferred.
     private static final String JUPYTER = "jupyter";
+
+    /// The user name in a link is dropped, because a shared link must open the reader's own session.
+    private static final Pattern USER_PATH = Pattern.compile("(?:/hub)?/(?:user-redirect|user/[^/]+)(?:/(.*))?");
+
+    private static final Pattern HUB_PAGE = Pattern.compile("/hub(/(home|login|spawn))?/?");
+
+    /// Returns the portal's address for one of JupyterHub's other forms of link.
+    static Optional<String> translate(Request request) {
+        String path = request.head().path();
+        if (HUB_PAGE.matcher(path).matches())
+            return Optional.of(SafePath.orRoot(request.parameters().getOrDefault("next", "/")));
+        Matcher link = USER_PATH.matcher(path);
+        if (!link.matches()) return Optional.empty();
+        String query = request.head().query();
+        return Optional.of(link.replaceFirst(PREFIX + "$1") + (query.isEmpty() ? "" : "?" + query));
+    }
 
     Answer redirect(Request request, Principal principal) {
         Optional<String> app = chooseApp(principal);

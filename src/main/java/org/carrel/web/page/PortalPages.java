@@ -185,7 +185,9 @@ public final class PortalPages implements Pages {
     /// this host served before Carrel.
     private Answer unknownPath(Request request) {
         return defaultUrl
-                .<Answer>map(url -> PageWriter.redirect(302, url + Navigation.target(request.head())))
+                .map(url -> url + Navigation.target(request.head()))
+                .or(() -> JupyterHubLinks.translate(request))
+                .<Answer>map(url -> PageWriter.redirect(302, url))
                 .orElseGet(() -> responses.notFound(request));
     }
 

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StartPagesTest {
@@ -112,6 +113,21 @@ class StartPagesTest {
 
         offerJupyter("jupyter", Audience.EVERYBODY);
         assertThat(header(ada.send(link), "Location")).startsWith("/app/jupyter?");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /user-redirect/git-pull?repo=a%2Fb           | /hub/user-redirect/git-pull?repo=a%2Fb
+            /user/ben/git-pull?repo=x                    | /hub/user-redirect/git-pull?repo=x
+            /hub/user/ben/lab/tree/a%20$1.ipynb          | /hub/user-redirect/lab/tree/a%20$1.ipynb
+            /user/ben                                    | /hub/user-redirect/
+            /hub/login?next=%2Fhub%2Fuser-redirect%2Flab | /hub/user-redirect/lab
+            /hub/login?next=//other.example              | /
+            /hub/                                        | /
+            """)
+    void other_forms_of_jupyterhub_links_are_redirected(String link, String location) {
+        assertThat(header(ada.send(TestRequest.get(link).navigation("cross-site")), "Location"))
+                .isEqualTo(location);
     }
 
     private void offerJupyter(String name, Audience audience) {
