@@ -12,9 +12,12 @@ import org.carrel.base.yaml.SettingsReport;
 import org.carrel.base.yaml.SettingsTree;
 import org.carrel.base.yaml.YamlTreeParser;
 import org.carrel.cli.conversion.ImportResult;
+import org.carrel.config.Settings;
 import org.carrel.config.SettingsFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ShinyProxyKubernetesTest {
     @TempDir
@@ -38,6 +41,26 @@ class ShinyProxyKubernetesTest {
         return JsonConverter.convert(
                 (SettingsTree.Fields) YamlTreeParser.document(yaml, "test", new SettingsReport.Collector())
                         .orElseThrow());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kind: Secret\n---\n", "kind: List\nitems:\n- kind: Secret\n-\n"})
+    void imports_the_resource_of_the_operator(String before) throws Exception {
+        Path file = Files.writeString(directory.resolve("shinyproxy.yaml"), before + """
+                apiVersion: openanalytics.eu/v1
+                kind: ShinyProxy
+                spec:
+                  fqdn: apps.lab.example
+                  additionalFqdns: [old.lab.example]
+                  kubernetesIngressPatches: "[]"
+                  proxy: {containerBackend: kubernetes, specs: [{id: tides, containerImage: "tides:1"}]}
+                """.indent(2));
+        ImportResult result = ShinyProxyImporter.read(file, Set.of());
+        Settings settings =
+                new SettingsFixture(directory).file(result.settings()).settings();
+        assertThat(settings.catalog().apps()).hasSize(1);
+        assertThat(settings.http().hosts()).containsExactly("apps.lab.example", "old.lab.example");
+        assertThat(result.notes().toString()).contains("this resource was not imported", "Carrel's ingress");
     }
 
     @Test
