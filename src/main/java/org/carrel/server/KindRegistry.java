@@ -1,12 +1,14 @@
 package org.carrel.server;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.carrel.base.Alert;
 import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Container;
@@ -94,6 +96,21 @@ public final class KindRegistry {
         }
         Optional<AppImages> images = appLauncher.flatMap(it -> it.capability(AppImages.class));
         return findProblem(app).or(() -> images.flatMap(it -> it.problem(app)));
+    }
+
+    /// Describes the fields of other programs' files that have no effect on the app.
+    public List<String> ignoredFields(App app) {
+        KindDriver kind = kinds.get(app.kind());
+        if (kind == null) return List.of();
+        List<String> warnings = new ArrayList<>(kind.ignoredOptions());
+        if (kind.runsSourceCode(app) && app.launching().published().isEmpty())
+            app.localDirectory().ifPresent(it -> warnings.addAll(frameworks.ignoredRestrictions(app, Path.of(it))));
+        return warnings;
+    }
+
+    List<Alert> alerts(App app) {
+        KindDriver kind = kinds.get(app.kind());
+        return kind == null ? List.of() : kind.alerts(app);
     }
 
     /// Guesses which packages this machine lacks for the app. Unlike a problem, the guess never prevents a start.

@@ -32,6 +32,7 @@ record NodeChecker(AppServices apps) {
         return new NodeCheck.AppCheck(
                 entry.app().id().value(),
                 Stream.concat(entry.problem().map(Message::text).stream(), packages)
-                        .toList());
+                        .toList(),
+                apps.kinds.ignoredFields(entry.app()));
     }
 }

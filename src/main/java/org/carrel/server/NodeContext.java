@@ -19,6 +19,7 @@ import org.carrel.cluster.store.Conflicts;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.cluster.trust.ClusterKey;
 import org.carrel.cluster.trust.NodeIdentity;
+import org.carrel.cluster.trust.Role;
 import org.carrel.config.Configuration;
 import org.carrel.config.NodeRevisions;
 import org.carrel.config.Settings;
@@ -73,6 +74,8 @@ public final class NodeContext {
                 settings, configuration, kinds, closer.add(launchers.launcher()), engine, users, audit, time, closer);
         revisions = new NodeRevisions(configuration, settings, apps.configured);
         extensions.provide(AlertSource.class, revisions);
+        if (settings.node().roles().contains(Role.AGENT))
+            extensions.provide(AlertSource.class, new KindAlerts(kinds, apps.configured));
         apps.launcherCapability(AlertSource.class).ifPresent(alerts -> extensions.provide(AlertSource.class, alerts));
         identity = clusterKey.isPresent() ? Optional.of(ClusterServices.identity(settings)) : Optional.empty();
         Optional<MailSettings> server = settings.operations().mail();

@@ -20,6 +20,11 @@ public interface FrameworkLauncher {
         return List.of();
     }
 
+    /// Describes the restrictions in the directory's manifest that have no effect under Carrel.
+    default List<String> ignoredRestrictions(App app, Path directory) {
+        return List.of();
+    }
+
     /// @param language `R` or `Python`
     /// @param command supplies the command that installs the packages, which may take seconds to find
     record MissingPackages(String language, List<String> names, Supplier<String> command) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.NodeCheck;
@@ -345,8 +346,11 @@ public final class CheckCommand implements Callable<Integer> {
     /// Prefers the running server's results, because only the server knows shared apps and apps' environments.
     private static List<String> appWarnings(List<App> apps, KindRegistry kinds, Optional<Path> socket) {
         Map<String, List<String>> problems = new TreeMap<>();
-        for (NodeCheck.AppCheck check : socket.map(CheckCommand::serverApps).orElse(List.of()))
-            problems.put(check.app(), new ArrayList<>(check.problems()));
+        for (NodeCheck.AppCheck check : socket.map(CheckCommand::serverApps).orElse(List.of())) {
+            List<String> found = new ArrayList<>(check.problems());
+            if (check.ignored() != null) found.addAll(check.ignored());
+            problems.put(check.app(), found);
+        }
         for (App app : apps) {
             List<String> known = problems.get(app.id().value());
             if (known == null)
@@ -357,9 +361,15 @@ public final class CheckCommand implements Callable<Integer> {
                                 .toList());
             // The problems of the file's own apps have already been reported.
             else kinds.findProblem(app).ifPresent(known::remove);
+            problems.merge(
+                    app.id().value(),
+                    kinds.ignoredFields(app),
+                    (first, second) -> Stream.concat(first.stream(), second.stream())
+                            .distinct()
+                            .toList());
         }
         return problems.entrySet().stream()
-                .flatMap(it -> new NodeCheck.AppCheck(it.getKey(), it.getValue()).lines())
+                .flatMap(it -> new NodeCheck.AppCheck(it.getKey(), it.getValue(), List.of()).lines())
                 .toList();
     }
 

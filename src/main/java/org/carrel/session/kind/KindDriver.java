@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.carrel.base.Alert;
 import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
@@ -98,6 +99,16 @@ public interface KindDriver {
 
     /// Returns the reason why the app cannot run on this node and how to fix it, or empty if the app can run.
     Optional<String> startProblem(App app);
+
+    /// Describes the options in the program's own configuration on this node that have no effect under Carrel.
+    default List<String> ignoredOptions() {
+        return List.of();
+    }
+
+    /// Returns the problems that need an administrator's attention, although the app starts.
+    default List<Alert> alerts(App app) {
+        return List.of();
+    }
 
     /// Returns whether Carrel chooses the R or Python that runs the code in the app's directory. Only then can it guess
     /// which packages are missing.

@@ -1,8 +1,5 @@
 package org.carrel.session.kind;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,9 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.carrel.base.Alert;
 import org.carrel.domain.app.App;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.kind.KindTrait;
@@ -43,18 +38,14 @@ public final class RserveDriver implements KindDriver {
             BundledFiles.read("/session/kind/rserve/", List.of(SHARED_TEMPDIR));
     /// The maximum size of a client message, in KiB. The value equals Rserve's default. Carrel sets it explicitly,
     /// because it must match the TCP front's limit.
-    private static final int MAX_MESSAGE_KIB = 262_144;
+    static final int MAX_MESSAGE_KIB = 262_144;
 
     /// The system-wide configuration file, which Rserve always reads first. The configuration file that Carrel
     /// writes for a session overrides individual settings.
     private static final Path SYSTEM_CONFIGURATION = Path.of("/etc/Rserv.conf");
-    /// Matches the lines in `/etc/Rserv.conf` that open a network port. A session's own configuration cannot undo
-    /// these settings. Anyone who reaches such a port can run any command.
-    private static final Pattern PORT = Pattern.compile(
-            "\\s*((https?|tls|qap\\.tls|http\\.tls)\\.port)[\\s=:]+(?!0+\\s*$)[0-9].*", Pattern.CASE_INSENSITIVE);
 
     private final InstalledPrograms installedPrograms;
-    private final Path systemConfiguration;
+    private final RserveSystemFile systemFile;
 
     public RserveDriver() {
         this(InstalledPrograms.ofThisMachine(), SYSTEM_CONFIGURATION);
@@ -63,7 +54,7 @@ public final class RserveDriver implements KindDriver {
     /// @param systemConfiguration the system-wide Rserve configuration file
     RserveDriver(InstalledPrograms installedPrograms, Path systemConfiguration) {
         this.installedPrograms = installedPrograms;
-        this.systemConfiguration = systemConfiguration;
+        this.systemFile = new RserveSystemFile(systemConfiguration);
     }
 
     @Override
@@ -110,7 +101,7 @@ public final class RserveDriver implements KindDriver {
 
     /// Returns the session's Rserve configuration, which overrides `/etc/Rserv.conf`. The configuration explicitly
     /// disables the settings that open ports or switch the system user. For Rserve, `uid 0` means "keep the current
-    /// user".
+    /// user". `RserveSystemFile` must report every option that is overridden here.
     private static String configuration(App app, Site site) {
         String before = app.directory()
                 .map(directory -> Path.of(directory, STARTUP_SCRIPT))
@@ -153,20 +144,17 @@ public final class RserveDriver implements KindDriver {
         if (app.directory().isPresent()
                 && !Files.isDirectory(Path.of(app.directory().get())))
             return Optional.of("directory not found: " + app.directory().get());
-        return openPortProblem().or(installedPrograms::rserveProblem);
+        return systemFile.openPortProblem().or(installedPrograms::rserveProblem);
     }
 
-    private Optional<String> openPortProblem() {
-        try (Stream<String> lines = Files.lines(systemConfiguration, StandardCharsets.ISO_8859_1)) {
-            return lines.map(PORT::matcher)
-                    .filter(Matcher::matches)
-                    .findFirst()
-                    .map(port -> systemConfiguration
-                            + " makes every Rserve process on this node open a port. Anyone could run"
-                            + " commands through that port; remove this line from the file: " + port.group(1));
-        } catch (IOException | UncheckedIOException none) {
-            return Optional.empty(); // The file is missing, or Rserve cannot read it either.
-        }
+    @Override
+    public List<String> ignoredOptions() {
+        return systemFile.ignoredOptions();
+    }
+
+    @Override
+    public List<Alert> alerts(App app) {
+        return systemFile.alerts(app.id());
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.carrel.session.kind;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +11,8 @@ import org.carrel.domain.app.App;
 import org.carrel.domain.app.Service;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RserveDriverTest extends KindContract {
     private static final Service EACH = new Service(List.of(), false, List.of(), false, 1, Optional.empty());
@@ -46,6 +49,51 @@ class RserveDriverTest extends KindContract {
             Files.writeString(machines, "remote enable\n" + port + "\n");
             assertThat(driver.startProblem(app())).as(port).isNotEqualTo(driver().startProblem(app()));
         }
+    }
+
+    private KindDriver withSystemFile(String text) throws IOException {
+        return new RserveDriver(
+                InstalledPrograms.ofThisMachine(), Files.writeString(temporary.resolve("Rserv.conf"), text));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"auth required\npwdfile /etc/Rserv.pwd", "auth no\r\n AUTH=1\r\n", "qap disable"})
+    void an_ignored_restriction_is_reported_and_does_not_prevent_a_start(String text) throws Exception {
+        KindDriver driver = withSystemFile(text);
+        String settings = "`allow`, `users` and `groups`";
+        assertThat(driver.ignoredOptions()).singleElement().asString().contains(settings);
+        assertThat(driver.alerts(app())).singleElement().asString().contains(settings);
+        assertThat(driver.startProblem(app())).isEqualTo(driver().startProblem(app()));
+    }
+
+    @Test
+    void other_options_raise_no_alert() throws Exception {
+        KindDriver driver = withSystemFile("#auth required\nauth disable\nencoding utf8\neval 1\nworkdir /w\n");
+        assertThat(driver.ignoredOptions()).singleElement().asString().contains("`workdir`");
+        assertThat(driver.alerts(app())).isEmpty();
+    }
+
+    @Test
+    void every_option_that_carrel_overrides_is_reported() throws Exception {
+        for (String line : plan().files().get("Rserv.conf").lines().toList()) {
+            String name = line.substring(0, line.indexOf(' '));
+            // Rserve runs all sources, and keeps an earlier limit if it reads `maxsendbuf 0`.
+            if (name.equals("source") || name.equals("maxsendbuf")) continue;
+            assertThat(withSystemFile(name + (line.endsWith(" enable") ? " no" : " 100"))
+                            .ignoredOptions())
+                    .singleElement()
+                    .asString()
+                    .contains(name)
+                    .doesNotContain("Unknown");
+        }
+    }
+
+    @Test
+    void an_unreadable_system_file_raises_an_alert_but_a_missing_file_does_not() {
+        InstalledPrograms programs = InstalledPrograms.ofThisMachine();
+        assertThat(new RserveDriver(programs, temporary).alerts(app())).hasSize(1);
+        assertThat(new RserveDriver(programs, temporary.resolve("none")).alerts(app()))
+                .isEmpty();
     }
 
     @Test
