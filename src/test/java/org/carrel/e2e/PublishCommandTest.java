@@ -96,6 +96,17 @@ class PublishCommandTest {
     }
 
     @Test
+    void the_build_log_warns_about_a_restriction_that_has_no_effect() throws Exception {
+        String directory = page("guarded", "Hello");
+        Files.writeString(
+                Path.of(directory, "manifest.json"),
+                "{\"metadata\": {\"appmode\": \"static\"}, \"users\": {\"ben\": {}}}");
+        runSuccessfully("publish", directory);
+        assertThat(errors()).contains("Warning: Carrel ignores `users` in manifest.json");
+        runSuccessfully("published", "delete", "guarded", "--yes");
+    }
+
+    @Test
     void an_app_is_published_previewed_by_a_colleague_switched_rolled_back_and_deleted() throws Exception {
         String app = "q3-umsaetze";
         variables.put("DB", "hush");

@@ -91,6 +91,11 @@ public class FakePublishing implements Publishing {
     }
 
     @Override
+    public List<String> toolVersions(String tool) {
+        return List.of();
+    }
+
+    @Override
     public PublishedApp findChangeable(Actor actor, String name) throws PublishRefusal {
         return find(actor.who(), name);
     }

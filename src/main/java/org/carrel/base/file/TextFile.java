@@ -74,16 +74,29 @@ public final class TextFile {
         return Optional.of(decode(line.toByteArray()).lines().findFirst().orElse(""));
     }
 
-    private static byte[] bytes(Path file, int maxBytes) throws IOException {
+    /// Decodes a file of another program, such as pip, that also accepts UTF-16 with a byte order mark. Windows
+    /// PowerShell writes such files.
+    public static String decodeUtf8OrUtf16(byte[] bytes) {
+        boolean isWide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+        return new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
+    }
+
+    /// Reads a file without checking its encoding.
+    public static byte[] readBytes(Path file, int maxBytes) throws IOException {
         if (Files.isDirectory(file)) throw new InvalidTextException(file, 0, "is a directory; specify a file");
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes)
                 throw new InvalidTextException(file, 0, "is larger than " + formatSize(maxBytes));
-            if (isUtf16(bytes))
-                throw new InvalidTextException(file, 0, "is encoded as UTF-16 (\"Unicode\"); save the file as UTF-8");
             return bytes;
         }
+    }
+
+    private static byte[] bytes(Path file, int maxBytes) throws IOException {
+        byte[] bytes = readBytes(file, maxBytes);
+        if (isUtf16(bytes))
+            throw new InvalidTextException(file, 0, "is encoded as UTF-16 (\"Unicode\"); save the file as UTF-8");
+        return bytes;
     }
 
     /// Detects UTF-16 by its byte order mark, or by the zero byte that every ASCII character has in that encoding.

@@ -34,12 +34,14 @@ public final class Bundle {
     /// @param files the size in bytes of each file, keyed by path
     /// @param leftOut the reason for each exclusion, keyed by path
     /// @param packages human-readable descriptions of the app's dependencies
+    /// @param notes messages about lists of packages that the server will not read
     public record Contents(
             String kind,
             Optional<String> entrypoint,
             SortedMap<String, Long> files,
             SortedMap<String, String> leftOut,
-            List<String> packages) {
+            List<String> packages,
+            List<String> notes) {
         public long bytes() {
             return files.values().stream().mapToLong(Long::longValue).sum();
         }
@@ -53,7 +55,8 @@ public final class Bundle {
                 manifest.entrypoint(),
                 files.sizes(),
                 files.excluded(),
-                manifest.packages(files));
+                manifest.packages(files),
+                manifest.unreadPackageFiles(files));
     }
 
     public static Bundle of(Path directory, Hints hints) throws IOException, UnpublishableException {

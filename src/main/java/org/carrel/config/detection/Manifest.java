@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,8 +123,14 @@ record Manifest(JsonNode json) {
         return descriptions;
     }
 
+    List<String> unreadPackageFiles(AppFiles files) {
+        if (mode().equals(BundleKind.STATIC.appMode())) return List.of();
+        String requirements = json.at("/python/package_manager/package_file").asText("");
+        return UnreadPackageFiles.in(path -> Files.isRegularFile(files.file(path)) && !path.equals(requirements));
+    }
+
     private static long countRequirements(Path requirements) throws IOException {
-        return TextFile.readLeniently(requirements, MAX_FILE_BYTES)
+        return TextFile.decodeUtf8OrUtf16(TextFile.readBytes(requirements, MAX_FILE_BYTES))
                 .lines()
                 .filter(line -> line.matches("\\s*[^\\s#-].*"))
                 .count();
@@ -132,7 +138,7 @@ record Manifest(JsonNode json) {
 
     private static JsonNode readJson(Path file) throws IOException, UnpublishableException {
         try {
-            return Json.readTree(TextFile.read(file, MAX_FILE_BYTES).getBytes(StandardCharsets.UTF_8));
+            return Json.readTree(TextFile.readBytes(file, MAX_FILE_BYTES));
         } catch (JsonProcessingException malformed) {
             String where = malformed.getLocation() == null
                     ? ""

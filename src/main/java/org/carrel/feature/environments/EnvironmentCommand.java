@@ -15,6 +15,7 @@ import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
+import org.carrel.config.detection.UnreadPackageFiles;
 import org.carrel.feature.publishing.api.Language;
 import org.carrel.feature.publishing.api.PackageBuilder;
 import picocli.CommandLine.Command;
@@ -120,8 +121,10 @@ public final class EnvironmentCommand extends ApiCommand {
     }
 
     private static Language languageOf(Path source) throws CommandException {
-        if (source.toString().endsWith(".lock")) return Language.R;
         if (source.toString().endsWith(".txt")) return Language.PYTHON;
+        Optional<String> advice = UnreadPackageFiles.byName(String.valueOf(source.getFileName()));
+        if (advice.isPresent()) throw new CommandException(ExitCode.USAGE, advice.get());
+        if (source.toString().endsWith(".lock")) return Language.R;
         throw new CommandException(ExitCode.USAGE, "The file's name must end in .lock for R, or in .txt for Python.");
     }
 

@@ -8,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how `carrel publish` creates a bundle from a directory.
 class BundleTest {
@@ -129,6 +131,27 @@ class BundleTest {
             throws Exception {
         writeAll(files);
         assertRejected(hints(kind, entrypoint), expectedMessage);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void reads_package_lists_in_the_encodings_that_the_server_accepts(String encoding) throws Exception {
+        write("report.qmd", "Text");
+        Charset charset = Charset.forName(encoding);
+        Files.writeString(app.resolve("requirements.txt"), "\uFEFF# course\r\nsix\r\ntoml\r\n", charset);
+        Files.writeString(app.resolve("renv.lock"), "\uFEFF{\"Packages\": {\"here\": {}}}", charset);
+        assertThat(Bundle.of(app, NONE).contents().packages())
+                .containsExactly("1 for R, from renv.lock", "2 for Python, from requirements.txt");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"environment.yml, requirements.txt", "install.R, renv.lock", ".binder/requirements.txt, top-level"})
+    void says_what_to_use_instead_of_a_package_list_that_is_not_read(String file, String advice) throws Exception {
+        writeAll("report.ipynb={};" + file);
+        assertThat(Bundle.of(app, NONE).contents().notes())
+                .singleElement()
+                .asString()
+                .contains(file, advice);
     }
 
     @Test

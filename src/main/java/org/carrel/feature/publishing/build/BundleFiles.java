@@ -1,13 +1,13 @@
 package org.carrel.feature.publishing.build;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.base.file.TextFile;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
 /// Reads files from an unpacked app upload or from a build job's output. The file names are treated as untrusted input.
@@ -44,11 +44,8 @@ record BundleFiles(Path root) {
         }
     }
 
-    /// Decodes UTF-8 or UTF-16 text and removes any byte order mark. Windows editors and shells write UTF-16 and
-    /// byte order marks.
     static String text(byte[] bytes) {
-        boolean isWide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-        return new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
+        return TextFile.decodeUtf8OrUtf16(bytes);
     }
 
     /// Returns the app's main file, or `module:object` for some Python apps. Returns an empty string if the kind

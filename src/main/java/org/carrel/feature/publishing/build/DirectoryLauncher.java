@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.carrel.base.ForeignFields;
 import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.config.detection.DirectoryManifest;
@@ -78,6 +79,20 @@ public final class DirectoryLauncher implements FrameworkLauncher {
             return List.of();
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
+            return List.of();
+        }
+    }
+
+    @Override
+    public List<String> ignoredRestrictions(App app, Path directory) {
+        BundleFiles files = new BundleFiles(directory);
+        if (!files.has(ClientManifest.NAME)) return List.of();
+        try {
+            return ManifestReview.notes(manifest(app, directory), files).stream()
+                    .filter(ForeignFields.Note::isWarning)
+                    .map(note -> note.text(ClientManifest.NAME))
+                    .toList();
+        } catch (IOException | UncheckedIOException | UnpublishableException | PublishRefusal reportedByPrepare) {
             return List.of();
         }
     }

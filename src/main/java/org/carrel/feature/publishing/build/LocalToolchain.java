@@ -64,6 +64,16 @@ public final class LocalToolchain implements Toolchain {
     }
 
     @Override
+    public List<String> toolVersions(String tool) throws InterruptedException {
+        for (Tool known : Tool.values())
+            if (known.word().equals(tool))
+                return machine.all(known).stream()
+                        .map(it -> it.version().text())
+                        .toList();
+        return List.of();
+    }
+
+    @Override
     public Requirements inspect(byte[] manifest) throws PublishRefusal {
         return ClientManifest.read(manifest).summary();
     }
@@ -89,6 +99,7 @@ public final class LocalToolchain implements Toolchain {
         BundleFiles files = new BundleFiles(context.files().tree(context.bundle()));
         ClientManifest manifest =
                 ClientManifest.read(files.bytes(ClientManifest.NAME).orElse(new byte[0]));
+        ManifestReview.of(manifest, files).forEach(context.log()::info);
         Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
         for (Map.Entry<Tool, VersionRequirement> wish : manifest.tools().entrySet())
             tools.put(
@@ -112,6 +123,8 @@ public final class LocalToolchain implements Toolchain {
     @Override
     public Release buildEnvironment(BuildContext context, Language language, Optional<String> version)
             throws PublishRefusal, IOException, InterruptedException {
+        ManifestReview.requireSupportedList(
+                new BundleFiles(context.files().tree(context.bundle())), language.fileName());
         InstalledTool tool = choose(language, version);
         // Static pages are the kind that adds no packages of its own.
         ClientManifest manifest = new ClientManifest(

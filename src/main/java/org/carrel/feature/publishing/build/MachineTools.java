@@ -85,7 +85,7 @@ final class MachineTools {
                 .findFirst();
     }
 
-    private List<InstalledTool> all(Tool tool) throws InterruptedException {
+    List<InstalledTool> all(Tool tool) throws InterruptedException {
         List<InstalledTool> all = new ArrayList<>();
         for (Path directory : searchDirectories(tool)) {
             Path program = directory.resolve(tool.programs().getFirst());

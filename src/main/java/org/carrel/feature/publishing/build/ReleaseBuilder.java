@@ -34,11 +34,6 @@ record ReleaseBuilder(
         List<Digest> archives =
                 packages.stream().flatMap(it -> it.archive().stream()).toList();
         PublishedKind.Rendering rendering = mode.rendering();
-        if (manifest.hiddenInput() != HiddenInput.NONE && mode.needs(Tool.QUARTO))
-            jobRunner
-                    .log()
-                    .info("Warning: Quarto ignores hide_all_input and hide_tagged_input."
-                            + " To hide code, set `echo: false` in the document.");
         if (rendering != PublishedKind.Rendering.NONE) {
             jobRunner.log().info(rendering.verb() + " " + entry + ".");
             files = jobRunner.runRequired(BuildStep.render(manifest, files, entry, archives));

@@ -274,6 +274,7 @@ public final class PublishCommand extends ApiCommand {
                 "Kind:      " + contents.kind()
                         + contents.entrypoint().map(it -> " (" + it + ")").orElse(""));
         if (!contents.packages().isEmpty()) printLine(to, "Packages:  " + String.join("; ", contents.packages()));
+        contents.notes().forEach(note -> printLine(to, "Note:      " + note));
         if (!variables.isEmpty()) printLine(to, "Variables: " + String.join(", ", variables));
         printLine(to, "Files:     " + contents.files().size() + ", " + Formatting.bytes(contents.bytes()));
     }

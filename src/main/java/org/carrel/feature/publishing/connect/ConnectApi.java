@@ -68,7 +68,10 @@ public final class ConnectApi implements Handler {
                                 publishing.maxBundleBytes(), publishing.allowsVisitors())),
                 new Route("GET", "/server_settings/scheduler", ConnectServerInfoEndpoints::scheduler),
                 new Route("GET", "/server_settings/scheduler/*", ConnectServerInfoEndpoints::scheduler),
-                new Route("GET", "/v1/server_settings/(?:r|python|quarto)", ConnectServerInfoEndpoints::runtimes),
+                new Route(
+                        "GET",
+                        "/v1/server_settings/(?:r|python|quarto)",
+                        call -> ConnectServerInfoEndpoints.runtimes(call, publishing)),
                 Route.reading("/v1/content", apps::list),
                 new Route("POST", "/v1/content", apps::create),
                 Route.reading("/v1/content/*", apps::get),

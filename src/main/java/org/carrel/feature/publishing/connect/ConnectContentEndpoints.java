@@ -105,19 +105,22 @@ record ConnectContentEndpoints(Publishing publishing, ConnectPinAccess pins, Con
     }
 
     Answer.Whole create(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
-        return ok(content(createApp(call), call.portalUrl()));
+        JsonNode body = call.json();
+        return ok(ConnectContentFields.withWarnings(content(createApp(call, body), call.portalUrl()), body));
     }
 
     Answer.Whole createApplication(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
-        return ok(ConnectResponses.application(createApp(call), call.portalUrl()));
+        return ok(ConnectResponses.application(createApp(call, call.json()), call.portalUrl()));
     }
 
-    private PublishedApp createApp(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
-        JsonNode body = call.json();
+    private PublishedApp createApp(ConnectCall call, JsonNode body) throws PublishRefusal, InterruptedException {
+        ConnectContentFields.requireSupported(body, call.principal().person());
+        Optional<String> description = ConnectContentFields.description(body);
         Optional<AccessType> access = parseAccessType(body);
         ConnectProcessFields.validate(body);
         PublishedApp app = publishing.create(call.requester(), text(body, "name"), text(body, "title"));
         processes.apply(call, app, body);
+        if (description.isPresent()) app = publishing.describe(call.requester(), app.guid(), description.get());
         return applyAccessType(call, app, access);
     }
 
@@ -139,10 +142,14 @@ record ConnectContentEndpoints(Publishing publishing, ConnectPinAccess pins, Con
         Optional<AccessType> access = parseAccessType(body);
         ConnectProcessFields.validate(body);
         ConnectPinAccess.requireAcceptedOwnership(call, findApp(call));
+        ConnectContentFields.requireSupported(body, findApp(call).publisher());
+        Optional<String> description = ConnectContentFields.description(body);
         PublishedApp app =
                 publishing.rename(call.requester(), call.resourceId(), text(body, "name"), text(body, "title"));
         processes.apply(call, app, body);
-        return ok(content(applyAccessType(call, app, access), call.portalUrl()));
+        if (description.isPresent()) app = publishing.describe(call.requester(), app.guid(), description.get());
+        return ok(
+                ConnectContentFields.withWarnings(content(applyAccessType(call, app, access), call.portalUrl()), body));
     }
 
     private Optional<AccessType> parseAccessType(JsonNode body) throws PublishRefusal {

@@ -70,6 +70,7 @@ final class ConnectResponses {
         return object().put("guid", app.guid())
                 .put("name", app.names().name())
                 .put("title", app.names().title())
+                .put("description", app.description())
                 .put("created_time", time(app.created()))
                 .put("last_deployed_time", time(deployed))
                 .put("dashboard_url", dashboardUrl(app, portal));

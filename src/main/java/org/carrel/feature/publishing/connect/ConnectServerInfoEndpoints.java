@@ -5,7 +5,9 @@ import static org.carrel.feature.publishing.connect.ConnectResponses.ok;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import org.carrel.base.http.Answer;
+import org.carrel.feature.publishing.service.Publishing;
 
 /// The Posit Connect endpoints that describe the server and the current user. Clients call them before publishing.
 final class ConnectServerInfoEndpoints {
@@ -57,11 +59,13 @@ final class ConnectServerInfoEndpoints {
         return ok(object());
     }
 
-    /// Returns an empty list of runtimes, because the installed versions differ between nodes. A deployment that
-    /// finds no suitable R or Python reports the available versions.
-    static Answer.Whole runtimes(ConnectCall call) {
+    static Answer.Whole runtimes(ConnectCall call, Publishing publishing) throws InterruptedException {
+        String tool = List.of(call.path().group().split("/")).getLast();
         ObjectNode runtimes = object().put("api_enabled", true);
-        runtimes.putArray("installations");
+        ArrayNode installations = runtimes.putArray("installations");
+        publishing
+                .toolVersions(tool)
+                .forEach(version -> installations.addObject().put("version", version));
         return ok(runtimes);
     }
 }

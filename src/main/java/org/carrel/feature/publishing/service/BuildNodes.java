@@ -1,9 +1,15 @@
 package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cluster.view.NodeFacts;
@@ -16,6 +22,9 @@ import org.carrel.domain.machine.NodeName;
 public record BuildNodes(PublishPeers others, boolean buildsLocally) {
     /// The maximum number of nodes whose refusals are listed in an error message.
     private static final int MAX_LISTED_NODES = 3;
+
+    private static final int MAX_QUERIED_NODES = 32;
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 
     /// Asks one node to start a build, and returns the node's refusal, if any.
     interface Offer {
@@ -40,6 +49,21 @@ public record BuildNodes(PublishPeers others, boolean buildsLocally) {
                 refusals.isEmpty()
                         ? noBuilderReason()
                         : refusals.stream().limit(MAX_LISTED_NODES).collect(Collectors.joining("; ")));
+    }
+
+    /// Returns the versions of a tool on the builders. Unreachable nodes and older Carrel versions are left out.
+    List<String> toolVersions(String tool) throws InterruptedException {
+        List<Callable<List<String>>> queries = builders().stream()
+                .limit(MAX_QUERIED_NODES)
+                .<Callable<List<String>>>map(node -> () -> others.at(node).toolVersions(tool))
+                .toList();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            return threads.invokeAll(queries, QUERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS).stream()
+                    .filter(query -> query.state() == Future.State.SUCCESS)
+                    .flatMap(query -> query.resultNow().stream())
+                    .distinct()
+                    .toList();
+        }
     }
 
     private String noBuilderReason() {

@@ -202,6 +202,10 @@ public final class BuildRunner implements AutoCloseable {
         }
     }
 
+    Toolchain toolchain() {
+        return parts.toolchain();
+    }
+
     @Override
     public void close() {
         threads.shutdownNow();

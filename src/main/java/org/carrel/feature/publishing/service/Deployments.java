@@ -83,8 +83,7 @@ public final class Deployments implements AutoCloseable {
             throws InterruptedException {
         Function<NodeName, Deployment> runningOn = node -> factory.apply(Optional.of(node), Deployment.Outcome.RUNNING);
         try {
-            return runningOn.apply(new BuildNodes(others(), parts.builds())
-                    .offer((node, service) -> service.build(app, runningOn.apply(node))));
+            return runningOn.apply(buildNodes().offer((node, service) -> service.build(app, runningOn.apply(node))));
         } catch (PublishRefusal refused) {
             return factory.apply(
                     Optional.empty(),
@@ -203,6 +202,10 @@ public final class Deployments implements AutoCloseable {
         if (!deployment.succeeded() || version.isEmpty()) return stays;
         String which = "Version " + version.get().number();
         return version.equals(live) ? which + " is live." : which + " is ready to preview. " + stays;
+    }
+
+    BuildNodes buildNodes() {
+        return new BuildNodes(others(), parts.builds());
     }
 
     private PublishPeers others() {

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -9,6 +10,11 @@ import org.carrel.feature.publishing.model.Release;
 
 /// This node's publishing service, which handles both local and remote calls.
 public record LocalPublishService(ReleaseInstaller installer, BuildRunner builds) implements PublishService {
+
+    @Override
+    public List<String> toolVersions(String tool) throws InterruptedException {
+        return builds.toolchain().toolVersions(tool);
+    }
 
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws InterruptedException {

@@ -17,6 +17,9 @@ public interface PublishService {
     /// The maximum time that a call waits for a build's progress or for a release.
     Duration MAX_WAIT = Duration.ofSeconds(5);
 
+    /// See `Toolchain.toolVersions`.
+    List<String> toolVersions(String tool) throws IOException, InterruptedException;
+
     /// Starts building the deployment's version. Only gateways may write the records of published apps, so the
     /// build node does not record the result. A gateway must fetch the result with `status`.
     /// @return empty if the build started. Otherwise, a message that says why this node cannot build the version

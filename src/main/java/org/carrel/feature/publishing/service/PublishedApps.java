@@ -74,6 +74,11 @@ public record PublishedApps(
             PublishingRules rules, Predicate<Principal> mayStillPublish, BooleanSupplier isGateway, boolean pathMode) {}
 
     @Override
+    public List<String> toolVersions(String tool) throws InterruptedException {
+        return deployments.buildNodes().toolVersions(tool);
+    }
+
+    @Override
     public boolean mayPublish(Principal who) {
         return policy.rules().mayPublish(who) && policy.mayStillPublish().test(who);
     }

@@ -35,6 +35,9 @@ public interface Publishing {
     /// Returns the maximum size of a bundle.
     long maxBundleBytes();
 
+    /// Returns the versions of `r`, `python` or `quarto` on the nodes that can build.
+    List<String> toolVersions(String tool) throws InterruptedException;
+
     /// Returns whether sessions share the portal's web origin. In this mode, an app's audience can open the app
     /// only if an administrator has marked it as trusted.
     boolean isPathMode();

@@ -6,6 +6,7 @@ import static org.carrel.peer.rpc.NodeCall.GATEWAYS;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.trust.Peer;
@@ -44,6 +45,20 @@ public final class PublishingCalls {
 
     public static final NodeCall<Release, HoldResponse> HOLD =
             new NodeCall<>("/v1/published/hold", AGENTS, ANY, Release.class, HoldResponse.class, PublishingCalls::hold);
+    public static final NodeCall<ToolName, ToolVersions> TOOL_VERSIONS = new NodeCall<>(
+            "/v1/published/tool-versions",
+            GATEWAYS,
+            AGENTS,
+            ToolName.class,
+            ToolVersions.class,
+            (server, _, request) ->
+                    new ToolVersions(server.api(PublishService.class).toolVersions(request.tool())));
+
+    @RequiredFields
+    public record ToolName(String tool) {}
+
+    @RequiredFields
+    public record ToolVersions(List<String> versions) {}
 
     @RequiredFields
     public record Build(PublishedApp app, Deployment deployment) {}
@@ -60,7 +75,7 @@ public final class PublishingCalls {
     private PublishingCalls() {}
 
     public static void addTo(NodeProtocol protocol) {
-        protocol.add(BUILD, START_BUILD, BUILD_ENVIRONMENT, STATUS, HOLD);
+        protocol.add(BUILD, START_BUILD, BUILD_ENVIRONMENT, STATUS, HOLD, TOOL_VERSIONS);
         protocol.addClient(PublishService.class, "published apps", RemotePublishing::new);
     }
 

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.carrel.feature.publishing.legacy.LegacyApp;
 import org.carrel.feature.publishing.model.Deployment;
@@ -14,6 +15,12 @@ import org.carrel.peer.transport.ErrorResponse;
 public record RemotePublishing(RemoteNode node) implements PublishService {
     /// The time allowed for a response, in addition to any waiting time that the call itself specifies.
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    @Override
+    public List<String> toolVersions(String tool) throws IOException, InterruptedException {
+        return node.call(PublishingCalls.TOOL_VERSIONS, new PublishingCalls.ToolName(tool), TIMEOUT)
+                .versions();
+    }
 
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) throws IOException, InterruptedException {

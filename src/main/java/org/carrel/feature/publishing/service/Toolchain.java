@@ -19,6 +19,9 @@ public interface Toolchain {
     /// @throws PublishRefusal if the manifest is invalid, so that no node could build the bundle
     Requirements inspect(byte[] manifest) throws PublishRefusal;
 
+    /// Returns the installed versions of `r`, `python` or `quarto`. The call may block briefly.
+    List<String> toolVersions(String tool) throws InterruptedException;
+
     /// Checks whether this node meets the requirements. If not, returns a message that gives the reason and lists
     /// the installed versions. The call may block briefly.
     Optional<String> buildProblem(Requirements requirements) throws InterruptedException;

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -11,6 +12,11 @@ import org.carrel.feature.publishing.model.Release;
 /// holds the engine's credentials and may be unable to isolate users. The node only passes uploads on to the builder.
 public final class UploadOnlyPublishService implements PublishService {
     private static final String REFUSAL = "sessions run on an engine, but publishing needs a node without an engine";
+
+    @Override
+    public List<String> toolVersions(String tool) {
+        return List.of();
+    }
 
     @Override
     public Optional<String> build(PublishedApp app, Deployment deployment) {

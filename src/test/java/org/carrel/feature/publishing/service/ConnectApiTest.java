@@ -99,6 +99,42 @@ class ConnectApiTest {
     }
 
     @Test
+    void a_description_is_kept_until_a_client_replaces_it() throws Exception {
+        assertThat(ok(ADA, "POST /v1/content", "{\"name\":\"new\",\"description\":\"New\"}")
+                        .path("description")
+                        .asText())
+                .isEqualTo("New");
+        ok(ADA, "PATCH " + content, "{\"description\":\"Daily\\r\\n" + "x".repeat(4000) + "\"}");
+        ok(ADA, "PATCH " + content, "{\"title\":\"Alert\",\"description\":null}");
+        assertThat(ok(ADA, "GET " + content, "").path("description").asText())
+                .startsWith("Daily x")
+                .endsWith("…");
+        ok(ADA, "PATCH " + content, "{\"description\":\"\"}");
+        assertThat(ok(ADA, "GET " + content, "").get("description").asText()).isEmpty();
+    }
+
+    @Test
+    void unsupported_fields_are_reported_or_refused() throws Exception {
+        assertThat(ok(ADA, "PATCH " + content, "{\"run_as\":\"x\",\"locked\":false}")
+                        .path("warnings"))
+                .singleElement()
+                .asString()
+                .contains("run_as");
+        assertRefused(request("PATCH " + content, "{\"locked\":true}").by(ADA, AuthMethod.TOKEN), 400, "cannot lock");
+        assertRefused(request("PATCH " + content, "{\"owner_guid\":\"ben\"}").by(ADA, AuthMethod.TOKEN), 400, "owners");
+    }
+
+    @Test
+    void lists_the_python_versions_of_the_reachable_nodes(@TempDir Path directory) throws Exception {
+        assertThat(ok(ADA, "GET /v1/server_settings/python", "").findValuesAsText("version"))
+                .containsExactly("3.9.0", "3.11.0");
+        try (PublishingFixture cluster = new PublishingFixture(directory, 3, false)) {
+            cluster.node(2).isPartitioned = true;
+            assertThat(cluster.node(1).publishing.toolVersions("python")).containsExactly("3.9.0", "3.11.0", "3.13.0");
+        }
+    }
+
+    @Test
     void a_search_by_name_finds_only_apps_that_the_caller_owns_and_has_published_to() throws Exception {
         Principal admin = new Principal(new UserId("admin"), Set.of("admin"), Set.of(Scope.values()));
         String byName = "GET /applications?filter=account_id:1&filter=name%3Atides&count=100&offset=0";

@@ -334,6 +334,11 @@ final class PublishingFixture implements AutoCloseable {
         }
 
         @Override
+        public List<String> toolVersions(String tool) {
+            return tool.equals("python") ? List.of("3.9.0", "3.1" + number + ".0") : List.of();
+        }
+
+        @Override
         public Requirements inspect(byte[] manifest) {
             return new Requirements(mode, "", "");
         }
