@@ -27,9 +27,11 @@ public final class AccessMatrix {
 
     private AccessMatrix() {}
 
-    private record Caller(AuthMethod authMethod, Set<Scope> scopes, InetAddress address) {
+    private record Caller(AuthMethod authMethod, Set<Scope> scopes, InetAddress address, boolean isItem) {
+        static final Caller CONTENT_KEY = new Caller(AuthMethod.TOKEN, Set.of(), UNLISTED, true);
+
         Caller(AuthMethod authMethod, Set<Scope> scopes) {
-            this(authMethod, scopes, UNLISTED);
+            this(authMethod, scopes, UNLISTED, false);
         }
 
         boolean has(Scope scope) {
@@ -49,7 +51,7 @@ public final class AccessMatrix {
                 case ADMIN_PASSWORD -> trusted && has(Scope.ADMIN);
                 case LOCAL_SOCKET -> authMethod == AuthMethod.LOCAL;
                 case PUBLISH -> trusted || publishToken;
-                case PUBLISH_TOKEN -> publishToken;
+                case PUBLISH_TOKEN, WRITE_PIN -> publishToken;
                 case CONTENT ->
                     authMethod == AuthMethod.TOKEN && (has(Scope.CONTENT) || has(Scope.USE) || has(Scope.PUBLISH));
                 case PAGE, SESSION -> has(Scope.USE);
@@ -74,7 +76,7 @@ public final class AccessMatrix {
         Set<Scope> all = EnumSet.allOf(Scope.class);
         List<Caller> callers =
                 new ArrayList<>(List.of(new Caller(AuthMethod.NONE, Set.of()), new Caller(AuthMethod.LOCAL, all)));
-        callers.add(new Caller(AuthMethod.NONE, Set.of(), LISTED));
+        callers.add(new Caller(AuthMethod.NONE, Set.of(), LISTED, false));
         for (AuthMethod authMethod : List.of(AuthMethod.COOKIE, AuthMethod.PASSWORD)) {
             callers.add(new Caller(authMethod, Set.of(Scope.USE)));
             callers.add(new Caller(authMethod, all));

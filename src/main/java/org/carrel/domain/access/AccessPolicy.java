@@ -1,6 +1,7 @@
 package org.carrel.domain.access;
 
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,10 +61,11 @@ public final class AccessPolicy {
                     case NONE, COOKIE -> PASSWORD_REQUIRED;
                 };
             case PUBLISH_TOKEN -> credential == Credential.TOKEN ? needs(requester, Scope.PUBLISH) : UNAUTHENTICATED;
-            case CONTENT ->
-                credential == Credential.TOKEN
-                        ? needs(requester, Scope.CONTENT, Scope.USE, Scope.PUBLISH)
-                        : UNAUTHENTICATED;
+            case WRITE_PIN -> hasContentKey(requester) ? ALLOWED : denial(requester, AccessRule.PUBLISH_TOKEN);
+            case CONTENT -> {
+                if (credential != Credential.TOKEN) yield UNAUTHENTICATED;
+                yield hasContentKey(requester) ? ALLOWED : needs(requester, Scope.CONTENT, Scope.USE, Scope.PUBLISH);
+            }
             case PAGE -> needs(requester, Scope.USE);
             case ADMIN_PAGE -> needs(requester, Scope.USE).or(() -> needs(requester, Scope.ADMIN));
             case SESSION ->
@@ -85,6 +87,10 @@ public final class AccessPolicy {
     /// read or destroy other users' files, so this requires the node's local socket, as a backup does.
     public static boolean mayEndTerm(Requester requester) {
         return requester.credential() == Credential.LOCAL_SOCKET;
+    }
+
+    private static boolean hasContentKey(Requester requester) {
+        return requester.principal().flatMap(Principal::callingItem).isPresent();
     }
 
     private static Optional<Denial> needsUser(Requester requester) {
@@ -112,7 +118,45 @@ public final class AccessPolicy {
 
     /// Returns whether the holder of a token may call a published API or read the files of a published item.
     public static boolean mayReadContent(Principal who, Audience audience) {
-        return readsContent(who) && audience.includes(who);
+        return who.callingItem().isEmpty() && readsContent(who) && audience.includes(who);
+    }
+
+    /// Returns whether the processes of a published item may get and use a content key.
+    /// @param isTurnedOn whether an owner has turned the key on although visitors can use the item
+    public static boolean itemMayHaveKey(boolean isOpenToVisitors, boolean isTurnedOn) {
+        return !isOpenToVisitors || isTurnedOn;
+    }
+
+    /// Returns whether a version may get a content key. Anybody can be made an owner without being asked, so a user
+    /// could otherwise deploy code, add an owner, leave, and have the code read that owner's data.
+    /// @param deployers the users who uploaded or deployed the version
+    public static boolean versionMayHaveKey(Set<UserId> deployers, Set<UserId> owners) {
+        return !Collections.disjoint(deployers, owners);
+    }
+
+    /// Returns whether a content key outlasts a change of its item's owners. A former owner may have copied the
+    /// key.
+    public static boolean itemKeepsKey(Set<UserId> ownersAtStart, Set<UserId> owners) {
+        return owners.containsAll(ownersAtStart);
+    }
+
+    /// Returns whether a content key may read or call something that has this audience. Every owner can print the
+    /// key, so every owner must be in the audience, and not only as an administrator.
+    /// @param owners the owners of the key's item
+    public static boolean itemMayRead(Set<UserId> owners, Audience audience, UserStatus.Lookup users) {
+        for (UserId owner : owners) {
+            if (!(users.of(owner, Optional.empty()) instanceof UserStatus.Active(var groups))) return false;
+            Set<String> ordinary = new HashSet<>(groups);
+            ordinary.remove(Audience.ADMINISTRATORS);
+            if (!audience.includes(new Principal(owner, ordinary, Set.of()))) return false;
+        }
+        return !owners.isEmpty();
+    }
+
+    /// Returns whether a content key may add versions to another item.
+    /// @param isWriter whether the key's item created the other item, or an owner opened the other item to it
+    public static boolean itemMayWrite(boolean isPin, boolean isWriter, boolean mayRead) {
+        return isPin && isWriter && mayRead;
     }
 
     /// Decides on a request to a published item's stable address. The check is repeated for open connections.

@@ -22,8 +22,12 @@ public enum AccessRule {
     PUBLISH,
     /// Requires a token with the scope `publish`.
     PUBLISH_TOKEN,
-    /// Requires a token with the scope `content`, `use` or `publish`. Cookies are rejected, because any web page could
-    /// make a browser send them. `AccessPolicy.mayReadContent` then checks access to the individual item.
+    /// Requires a token with the scope `publish`, or a content key. `AccessPolicy.itemMayWrite` then checks the
+    /// key's access to the individual pin.
+    WRITE_PIN,
+    /// Requires a content key, or a token with the scope `content`, `use` or `publish`. Cookies are rejected,
+    /// because any web page could make a browser send them. `AccessPolicy.mayReadContent` or `itemMayRead` then
+    /// checks access to the individual item.
     CONTENT,
     /// Requires the scope `use`.
     PAGE,

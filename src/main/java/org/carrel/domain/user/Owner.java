@@ -39,7 +39,9 @@ public sealed interface Owner extends Comparable<Owner> permits UserId, Visitor,
         /// Owns warm sessions until users claim them.
         WARM("_warm."),
         /// Owns processes that serve several users.
-        SHARED("_shared.");
+        SHARED("_shared."),
+        /// Sends the requests that carry the content key of a published item. This role owns nothing.
+        CONTENT("_content.");
 
         private final String prefix;
 

@@ -2,8 +2,11 @@ package org.carrel.domain.user;
 
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The sender of a request, authenticated by a cookie, token or password.
 /// @param groups the names of at most 64 groups, which determine access to apps
@@ -19,6 +22,32 @@ public record Principal(Owner user, Set<String> groups, Set<Scope> scopes) {
     public UserId person() {
         if (user instanceof UserId person) return person;
         throw new IllegalStateException(user + " cannot sign in");
+    }
+
+    /// Returns the holder of a published item's content key, which has no scopes and no groups.
+    public static Principal ofItem(String guid) {
+        return new Principal(Owner.Role.CONTENT.of(guid), Set.of(), Set.of());
+    }
+
+    /// @param version the ID of the item's version whose process holds the key
+    public static Principal ofItem(String guid, int version) {
+        return ofItem(guid + "." + version);
+    }
+
+    /// Returns the GUID of the published item whose content key authenticated the request.
+    public Optional<String> callingItem() {
+        return itemPart(0);
+    }
+
+    /// Returns the ID of the calling item's version.
+    public OptionalInt callingVersion() {
+        return itemPart(1).stream().mapToInt(Integer::parseInt).findFirst();
+    }
+
+    private Optional<String> itemPart(int index) {
+        return user instanceof Owner.OfApp(var name, var role) && role == Owner.Role.CONTENT
+                ? Stream.of(name.split("\\.")).skip(index).findFirst()
+                : Optional.empty();
     }
 
     public boolean hasScope(Scope scope) {

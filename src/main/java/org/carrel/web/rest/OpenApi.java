@@ -197,7 +197,7 @@ final class OpenApi {
                 List.of(Map.of("password", List.of()), Map.of("cookie", List.of()));
             case PUBLISH ->
                 List.of(Map.of("token", List.of()), Map.of("password", List.of()), Map.of("cookie", List.of()));
-            case PUBLISH_TOKEN, CONTENT, POOL -> List.of(Map.of("token", List.of()));
+            case PUBLISH_TOKEN, WRITE_PIN, CONTENT, POOL -> List.of(Map.of("token", List.of()));
             case USE, ADMIN, USE_OR_PUBLISH, PAGE, ADMIN_PAGE, SESSION, METRICS, NODES, NODES_OR_LISTED_NETWORK ->
                 List.of(Map.of("token", List.of()), Map.of("cookie", List.of()));
         };

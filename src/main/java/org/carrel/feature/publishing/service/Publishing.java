@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Permissions;
@@ -31,6 +32,11 @@ public interface Publishing {
     void requirePublisher(Principal who) throws PublishRefusal;
 
     boolean mayPublish(Principal who);
+
+    /// Returns the user's name. For a content key, returns the owner in whose name the item writes pins.
+    default UserId nameOf(Principal who) {
+        return who.person();
+    }
 
     /// Returns the maximum size of a bundle.
     long maxBundleBytes();

@@ -207,7 +207,7 @@ public final class SessionPeriods {
     private static UsageCategory initialUse(Session session) {
         if (!(payer(session) instanceof OfApp(var app, var role))) return UsageCategory.USED;
         return switch (role) {
-            case SERVICE, SHARED, STORAGE -> UsageCategory.USED;
+            case SERVICE, SHARED, STORAGE, CONTENT -> UsageCategory.USED;
             case ITSELF, WARM -> UsageCategory.WARM;
         };
     }
