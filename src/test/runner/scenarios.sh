@@ -313,7 +313,7 @@ scenario_published_kinds() {
     need_marimo
     need_conda kinds-quarto quarto
     link_into_opt
-    junit PublishedKindsTest
+    junit PublishedKindsTest,RenderersTest
 }
 
 # Run a report every minute on three nodes, through an upgrade and a power cut of its node.

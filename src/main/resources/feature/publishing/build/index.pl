@@ -11,7 +11,7 @@ sub url { $_[0] =~ s{([^\w./~-])}{sprintf '%%%02X', ord $1}ager }
 sub files {
     my ($prefix) = @_;
     opendir my $entries, "./$prefix" or die "Error: could not read the output directory $prefix: $!\n";
-    return map { -d "$prefix$_" ? files("$prefix$_/") : "$prefix$_" } sort grep { !/^\./ } readdir $entries;
+    return map { !-l "$prefix$_" && -d _ ? files("$prefix$_/") : "$prefix$_" } sort grep { !/^\./ } readdir $entries;
 }
 
 chdir $ENV{CARREL_OUTPUT_DIR} or die "Error: could not open the output directory: $!\n";

@@ -291,6 +291,16 @@ class PublishedKindsTest {
     }
 
     @Test
+    void notebook_in_r_with_a_linked_file() throws Exception {
+        shows("jupyter-static", "a.ipynb", "sum.txt", Map.of("a.ipynb", """
+                {"nbformat": 4, "nbformat_minor": 4, "metadata": {"language_info": {"name": "R"}}, "cells": [
+                  {"cell_type": "code", "metadata": {}, "outputs": [], "execution_count": null,
+                   "source": "cat('sum', 40 + 2, file = 'sum.txt')"},
+                  {"cell_type": "markdown", "metadata": {}, "source": "[Sum](sum.txt)"}]}
+                """));
+    }
+
+    @Test
     void quarto_document() throws Exception {
         shows("quarto-static", "a.qmd", "", Map.of("a.qmd", "---\ntitle: A\n---\n```{r}\ncat('sum', 40 + 2)\n```\n"));
     }

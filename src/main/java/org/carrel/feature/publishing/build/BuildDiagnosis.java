@@ -15,7 +15,7 @@ final class BuildDiagnosis {
     private static final int MAX_SHOWN_LENGTH = 400;
     private static final int CAUSE_LINES = 4;
 
-    /// Maps names in build errors to Debian packages. Each row has a package, followed by a pattern for the names.
+    /// Maps names in build errors to Debian packages. Each row has packages, followed by a pattern for the names.
     /// A name can be a header, a program, a library without `lib`, or a term from `SystemRequirements`. The first
     /// matching row is used.
     private static final List<Known> KNOWN = Stream.of(
@@ -26,7 +26,9 @@ final class BuildDiagnosis {
                     "pkg-config pkg-config",
                     "git git",
                     "pandoc pandoc",
-                    "texlive-latex-extra pdflatex|xelatex|lualatex",
+                    "texlive-latex-extra pdflatex",
+                    "texlive-xetex xelatex",
+                    "texlive-luatex texlive-latex-extra lualatex",
                     "python3-pip pip",
                     "python3-dev Python",
                     "default-jdk jni|jvm|java|javac",
@@ -82,9 +84,10 @@ final class BuildDiagnosis {
                     "(?:^|: )([\\w+-]+): (?:command )?not found",
                     "^make.*: ([\\w+-]+): No such file",
                     "command '([\\w+-]+)' failed: No such file",
-                    "\\b(pandoc|pdflatex|xelatex)\\b.* not found")
+                    "\\b(pandoc|pdflatex|xelatex|lualatex)\\b.* not found")
             .map(Pattern::compile)
             .toList();
+    private static final Pattern TEX_ENGINE = Pattern.compile("running (\\w+latex) - 1");
     private static final Pattern NO_DISTRIBUTION = Pattern.compile("No matching distribution found for (\\S+)");
     private static final Pattern REQUIREMENTS = Pattern.compile("^SystemRequirements: (.*)");
     private static final Pattern ERROR = Pattern.compile("^(ERROR|\\w*Error)\\b|^configure: error|: (fatal )?error: ");
@@ -93,8 +96,8 @@ final class BuildDiagnosis {
 
     private record Known(String debian, Pattern names) {
         static Known of(String row) {
-            String[] columns = row.split(" ");
-            return new Known(columns[0], Pattern.compile("(?i)(lib)?(" + columns[1] + ")"));
+            int gap = row.lastIndexOf(' ');
+            return new Known(row.substring(0, gap), Pattern.compile("(?i)(lib)?(" + row.substring(gap + 1) + ")"));
         }
     }
 
@@ -105,6 +108,7 @@ final class BuildDiagnosis {
                 .findFirst()
                 .map(debian -> "a system library is missing" + install(debian))
                 .or(() -> matches(NO_DISTRIBUTION, lines).findFirst().map(BuildDiagnosis::noDistribution))
+                .or(() -> missingTex(lines))
                 .or(() -> missingDependency(lines))
                 .orElseGet(() -> cause(lines) + requirements(lines));
         return message.replaceFirst("\\.$", "");
@@ -115,6 +119,15 @@ final class BuildDiagnosis {
                 + " for the server's Python version in any reachable package"
                 + " index; check the name and version, or ask an administrator to check the setting"
                 + " `publishing.pypi` or to install the package";
+    }
+
+    /// Quarto names the engine in an earlier line. It suggests an installation for one user, which jobs would not find.
+    private static Optional<String> missingTex(List<String> lines) {
+        if (lines.stream().noneMatch(line -> line.contains("No TeX installation was detected")))
+            return Optional.empty();
+        return matches(TEX_ENGINE, lines)
+                .findFirst()
+                .flatMap(engine -> debian(engine).map(it -> "the server is missing " + engine + install(it)));
     }
 
     /// Finds a missing system dependency in the build output. Configure scripts also print harmless "not found"

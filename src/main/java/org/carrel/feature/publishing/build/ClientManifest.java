@@ -27,8 +27,23 @@ record ClientManifest(
         HiddenInput hiddenInput) {
     static final String NAME = "manifest.json";
 
+    static ClientManifest of(BundleFiles files) throws PublishRefusal, IOException {
+        return read(files.bytes(NAME).orElse(new byte[0]), files);
+    }
+
+    /// Also requires R if the main file is a notebook in that language.
+    static ClientManifest read(byte[] bytes, BundleFiles files) throws PublishRefusal, IOException {
+        ClientManifest declared = read(bytes);
+        boolean hasRKernel = declared.mode == PublishedKind.NOTEBOOK
+                && NotebookLanguage.isR(files.root().resolve(files.entry(declared.mode, declared.entry)));
+        return hasRKernel ? parse(json(NAME, bytes), true) : declared;
+    }
+
     static ClientManifest read(byte[] bytes) throws PublishRefusal {
-        JsonNode all = json(NAME, bytes);
+        return parse(json(NAME, bytes), false);
+    }
+
+    private static ClientManifest parse(JsonNode all, boolean hasRKernel) throws PublishRefusal {
         PublishedKind mode = PublishedKind.of(text(all.at("/metadata/appmode")));
         Map<Tool, VersionRequirement> tools = new EnumMap<>(Tool.class);
         List<String> engines = new ArrayList<>();
@@ -42,6 +57,7 @@ record ClientManifest(
         boolean isQuarto = mode.needs(Tool.QUARTO);
         if (isQuarto) tools.put(Tool.QUARTO, VersionRequirement.ANY);
         if (mode.needs(Tool.R)
+                || hasRKernel
                 || isQuarto
                         && (engines.contains("knitr") || !all.path("packages").isEmpty()))
             tools.put(

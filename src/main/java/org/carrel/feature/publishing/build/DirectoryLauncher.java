@@ -100,7 +100,8 @@ public final class DirectoryLauncher implements FrameworkLauncher {
     private static ClientManifest manifest(App app, Path directory)
             throws IOException, UnpublishableException, PublishRefusal {
         FrameworkHints hints = FrameworkHints.of(app);
-        return ClientManifest.read(DirectoryManifest.of(directory, hints.framework(), hints.entrypoint()));
+        return ClientManifest.read(
+                DirectoryManifest.of(directory, hints.framework(), hints.entrypoint()), new BundleFiles(directory));
     }
 
     private Result prepare(App app, ClientManifest manifest, BundleFiles files, Path scripts)

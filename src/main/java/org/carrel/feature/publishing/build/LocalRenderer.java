@@ -70,8 +70,7 @@ record LocalRenderer(
             throws PublishRefusal, IOException, InterruptedException {
         Release release = version.release().orElseThrow();
         BundleFiles files = new BundleFiles(context.files().tree(version.bundle()));
-        ClientManifest manifest =
-                ClientManifest.read(files.bytes(ClientManifest.NAME).orElse(new byte[0]));
+        ClientManifest manifest = ClientManifest.of(files);
         Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
         for (Map.Entry<Tool, VersionRequirement> wish : manifest.tools().entrySet()) {
             Tool tool = wish.getKey();

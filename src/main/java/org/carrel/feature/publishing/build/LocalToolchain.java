@@ -97,8 +97,7 @@ public final class LocalToolchain implements Toolchain {
     @Override
     public Release build(BuildContext context) throws PublishRefusal, IOException, InterruptedException {
         BundleFiles files = new BundleFiles(context.files().tree(context.bundle()));
-        ClientManifest manifest =
-                ClientManifest.read(files.bytes(ClientManifest.NAME).orElse(new byte[0]));
+        ClientManifest manifest = ClientManifest.of(files);
         ManifestReview.of(manifest, files).forEach(context.log()::info);
         Map<Tool, InstalledTool> tools = new EnumMap<>(Tool.class);
         for (Map.Entry<Tool, VersionRequirement> wish : manifest.tools().entrySet())

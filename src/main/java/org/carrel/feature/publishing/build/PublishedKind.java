@@ -170,6 +170,7 @@ enum PublishedKind {
     List<String> packages(Tool tool) {
         if (tool == Tool.QUARTO) return List.of();
         if (this == QUARTO) return tool == Tool.R ? List.of("rmarkdown") : List.of("nbclient", "ipykernel", "pyyaml");
+        if (this == NOTEBOOK && tool == Tool.R) return List.of("IRkernel");
         return needs(tool) ? packages : List.of();
     }
 

@@ -143,6 +143,8 @@ class BundleReadingTest {
             /usr/bin/ld: cannot find -lgsl                                 | apt-get install libgsl-dev
             libgdal.so.32: cannot open shared object file: No such file    | apt-get install libgdal-dev
             /bin/bash: line 1: gfortran: command not found                 | apt-get install gfortran
+            ! sh: 1: xelatex: not found~Error: LaTeX failed to compile     | apt-get install texlive-xetex
+            running lualatex - 1~No TeX installation was detected.         | install texlive-luatex texlive-latex-extra
             sh: 1: make: not found                                         | apt-get install build-essential
             ERROR: configuration failed~SystemRequirements: GNU make, GEOS | apt-get install libgeos-dev
             Error in f() :~  no data~Execution halted                      | Error in f() : no data

@@ -87,6 +87,24 @@ class DirectoryLauncherTest {
         assertThat(ClientManifest.read(manifest).hiddenInput()).isEqualTo(HiddenInput.ALL);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "kernelspec": {"name": "laptop", "language": "R"}                      | true
+            "kernelspec": {"name": "ir"}                                          | true
+            "language_info": {"name": "R"}                                        | true
+            "language_info": {"name": "R"}, "kernelspec": {"language": "python"}   | false
+            invalid                                                               | false
+            """)
+    void a_notebook_needs_r_if_that_is_its_language(String metadata, boolean needsR) throws Exception {
+        Files.writeString(
+                directory.resolve("a.ipynb"), "{\"cells\": [{\"metadata\": {}}], \"metadata\": {" + metadata + "}}");
+        byte[] manifest = DirectoryManifest.of(directory, Optional.empty(), Optional.empty());
+        assertThat(ClientManifest.read(manifest, new BundleFiles(directory))
+                        .tools()
+                        .containsKey(Tool.R))
+                .isEqualTo(needsR);
+    }
+
     @Test
     void each_refusal_names_the_setting_that_resolves_it() throws Exception {
         python("3.12.1", "dash");

@@ -1,0 +1,141 @@
+package org.carrel.feature.publishing.build;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.carrel.base.json.Json;
+import org.carrel.support.Needs;
+import org.carrel.support.tier.LongScenario;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The files, parameters and metadata of reports, with the real rmarkdown, nbconvert and Quarto.
+class RenderersTest {
+    /// This value changes if any language evaluates it.
+    private static final String LIKE_CODE = "!r 6*7 \"+'\\n `r 6*7` $(id)";
+
+    private RenderJob job;
+
+    @BeforeEach
+    void createJob(@TempDir Path directory) throws IOException {
+        job = new RenderJob(directory);
+        job.touch("private.csv", "method.txt");
+        job.variables.put("CARREL_PARAMETERS", Json.text(Map.of("port", LIKE_CODE, "days", "21")));
+    }
+
+    @Test
+    @Needs(Needs.Thing.RMARKDOWN)
+    void r_markdown_gets_parameters_and_keeps_its_files_and_metadata() throws Exception {
+        job.touch("logo.png");
+        job.write("report.Rmd", """
+                ---
+                output: html_fragment
+                params: {port: Brest, days: 1}
+                rmd_output_metadata: {rsc_output_files: [tides.txt]}
+                resource_files: [method.txt, private.csv, "*.png"]
+                ---
+                ```{r, echo=FALSE}
+                cat(params$port, params$days * 2, file = "tides.txt")
+                rmarkdown::output_metadata$set(rsc_email_suppress_scheduled = TRUE)
+                rm(list = ls(globalenv()), envir = globalenv())
+                ```
+                [Method](method.txt), [source](report.Rmd)
+                """);
+        assertThat(job.render("rmarkdown", "report.Rmd")).contains("report.Rmd is not published");
+        assertThat(job.kept()).containsExactly(".metadata.json", "logo.png", "method.txt", "report.html", "tides.txt");
+        assertThat(job.read("tides.txt")).isEqualTo(LIKE_CODE + " 42");
+        assertThat(job.read(".metadata.json")).contains("\"rsc_email_suppress_scheduled\":true");
+    }
+
+    @ParameterizedTest
+    @Needs(Needs.Thing.JUPYTER)
+    @CsvSource(delimiter = '|', textBlock = """
+            python | ALL  | with open("tides.txt", "w") as file: print(port, days * 2, end="", file=file)
+            R      | NONE | x <- cat(port, days * 2, file = "tides.txt")
+            """)
+    void a_notebook_runs_in_its_language_and_keeps_its_files(String language, String hidden, String code)
+            throws Exception {
+        writeNotebook(language, code);
+        job.variables.put("CARREL_HIDDEN_INPUT", hidden);
+        String log = job.render("notebook", "report.ipynb");
+        assertThat(job.kept()).as(log).contains("method.txt", "report.html").doesNotContain("private.csv");
+        assertThat(job.kept().contains("report.ipynb")).isEqualTo(hidden.equals("NONE"));
+        assertThat(job.read("tides.txt")).isEqualTo(LIKE_CODE + " 42");
+    }
+
+    @ParameterizedTest
+    @Needs(Needs.Thing.JUPYTER)
+    @CsvSource(delimiter = '|', textBlock = """
+            cobol  | {}              | the server has no Jupyter kernel for cobol
+            python | {"day": "1"}    | the notebook has no parameter day
+            python | {"days": "6*7"} | the parameter days needs a value like 1, but is 6*7
+            """)
+    void a_notebook_that_cannot_run_says_why(String language, String parameters, String error) throws Exception {
+        writeNotebook(language, "");
+        job.variables.put("CARREL_PARAMETERS", parameters);
+        assertThat(job.render("notebook", "report.ipynb")).contains("Error: " + error);
+    }
+
+    @Test
+    @LongScenario("published-kinds")
+    void a_site_that_renders_beside_its_sources_does_not_publish_them() throws Exception {
+        job.variables.remove("CARREL_PARAMETERS");
+        job.write("_site.yml", "output_dir: .\nexclude: [private.csv]\n");
+        job.write("index.Rmd", "---\ntitle: A\n---\n");
+        job.touch("helper.R");
+        String log = job.render("rmarkdown", "index.Rmd");
+        assertThat(job.kept())
+                .as(log)
+                .filteredOn(name -> !name.startsWith("site_libs/"))
+                .containsExactly("index.html", "method.txt");
+    }
+
+    @Test
+    @LongScenario("published-kinds")
+    void quarto_gets_parameters_and_keeps_its_files_and_metadata() throws Exception {
+        job.write("report.qmd", """
+                ---
+                format: email
+                email-attachments: [tides.txt]
+                resources: [report.qmd]
+                params: {port: Brest, days: 1}
+                execute: {echo: false}
+                ---
+                ```{r}
+                cat(params$port, as.numeric(params$days) * 2, file = "tides.txt")
+                ```
+                [Method](method.txt)
+
+                ::: {.email}
+                ::: {.subject}
+                High tide
+                :::
+                Hello
+                :::
+                """);
+        String log = job.render("quarto", "report.qmd");
+        assertThat(job.kept())
+                .as(log)
+                .contains("method.txt", "report.html")
+                .doesNotContain("private.csv", "report.qmd")
+                .noneMatch(name -> name.startsWith("email-preview"));
+        assertThat(job.read("tides.txt")).isEqualTo(LIKE_CODE + " 42");
+        assertThat(job.read(".metadata.json")).contains("High tide");
+    }
+
+    private void writeNotebook(String language, String code) throws IOException {
+        job.write("report.ipynb", """
+                {"nbformat": 4, "nbformat_minor": 4, "cells": [
+                  {"cell_type": "code", "execution_count": null, "outputs": [], "metadata": {"tags": ["parameters"]},
+                   "source": ["port = 'Brest'\\n", "days = 1 # at least"]},
+                  {"cell_type": "code", "execution_count": null, "outputs": [], "metadata": {}, "source": %s},
+                  {"cell_type": "markdown", "metadata": {}, "source": "[a](tides.txt) [b](method.txt) [c](report.ipynb)"}],
+                 "metadata": {"kernelspec": {"name": "laptop", "display_name": "Laptop", "language": "%s"}}}
+                """.formatted(Json.text(code), language));
+    }
+}
