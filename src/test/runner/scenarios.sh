@@ -301,6 +301,12 @@ scenario_pins() {
     junit PinsClientTest "clients=$CACHE/clients"
 }
 
+# Read documents while two nodes are upgraded from 0.10.0, and then in Chromium.
+scenario_documents() {
+    build_release "$ROOT" 16089a64
+    junit DocumentsInClusterTest "from=$older"
+}
+
 # Open a published app to visitors on three nodes, and close it again.
 scenario_public_apps() { junit PublicAppVisitorsTest; }
 

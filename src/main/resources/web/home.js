@@ -236,7 +236,7 @@ function appCard(app, title) {
   const running =
     machines.has(app.id) ||
     [...sessions.values()].some((each) => isLive(each) && !isSilent(each) && each.app === app.id && each.name === "default");
-  const verb = t(running ? "home.return" : "home.start");
+  const verb = t(app.documentId ? "session.open" : running ? "home.return" : "home.start");
   const heading = `app-${app.id}`;
   return h(
     app.available ? "li.sheet.app" : "li.sheet.app.shut",
@@ -251,7 +251,7 @@ function appCard(app, title) {
         h(running ? "a.button.plain" : "a.button.primary", { href: app.startUrl, onclick: !running && app.choices && ((event) => form(event, "first", app)), "aria-label": `${verb}: ${app.title}` }, verb),
         running &&
           (isMachine(app) ? quiet("home.give-back", app, () => giveBack(app)) : quiet("home.another", app, (event) => form(event, "another", app))),
-        app.managed && !me.admin && h("a.button.quiet", { href: `/apps/${app.id}` }, t("home.managed")),
+        app.managed && !app.documentId && !me.admin && h("a.button.quiet", { href: `/apps/${app.id}` }, t("home.managed")),
       ),
   );
 }

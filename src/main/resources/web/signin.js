@@ -7,6 +7,8 @@ import { tell, when } from "./signed.js";
 import { at, duration, has, t } from "./words.js";
 
 const { next = "/", user: typed = "", problem, message = "", retryAfterSeconds, providers = [], provider, theirs, ours } = facts();
+// Browsers do not send the section that a link names, so the page passes it on.
+const section = location.hash.length < 200 && !next.includes("#") ? location.hash : "";
 const main = frame();
 main.classList.add("signin");
 nameTab(t("signin.title"));
@@ -25,11 +27,11 @@ main.append(
     { method: "post", action: "/sign-in", onsubmit: once },
     h("h1", {}, t("signin.heading", { house: facts().title })),
     alert,
-    providers.map(({ title, url }) => h("a.button.plain.whole", { href: url }, title)),
+    providers.map(({ title, url }) => h("a.button.plain.whole", { href: url + encodeURIComponent(section) }, title)),
     providers.length > 0 && h("p.signin-or", {}, t("signin.or")),
     user,
     password,
-    h("input", { type: "hidden", name: "next", value: next }),
+    h("input", { type: "hidden", name: "next", value: next + section }),
     button,
   ),
 );
@@ -42,7 +44,7 @@ if (retryAfterSeconds) hold(Date.now() + retryAfterSeconds * 1000);
 
 /** Somebody signed in in another tab. */
 function goOn() {
-  const to = new URL(next, location.href);
+  const to = new URL(next + section, location.href);
   if (to.origin === location.origin) location.assign(to);
 }
 

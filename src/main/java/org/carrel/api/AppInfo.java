@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///     select
 /// @param managed true if the caller can see who uses the app
 /// @param adminsEnter true if administrators can join the app's sessions without approval
+/// @param documentId present if the app is a published document, which opens without a session. The session
+///     endpoints accept this ID
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AppInfo(
         String id,
@@ -32,4 +34,5 @@ public record AppInfo(
         @Nullable List<ChoiceInfo> choices,
         @Nullable Boolean managed,
         @Nullable Boolean adminsEnter,
-        @Nullable Message obstacleMessage) {}
+        @Nullable Message obstacleMessage,
+        @Nullable String documentId) {}

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiException;
 import org.carrel.api.ApiProtocol;
+import org.carrel.api.AppInfo;
 import org.carrel.api.SessionInfo;
 import org.carrel.domain.session.ServiceKeys;
 import picocli.CommandLine.Option;
@@ -59,6 +60,8 @@ final class SessionArgument {
                 .toList();
         if (live.size() > 1) throw new CommandException(ExitCode.USAGE, ambiguityMessage(idOrApp, live));
         if (live.size() == 1) return live.getFirst();
+        Optional<SessionInfo> document = document(client, idOrApp);
+        if (document.isPresent()) return document.get();
         if (isForLog) {
             Optional<SessionInfo> process = name.isEmpty() ? apiProcess(client, idOrApp) : Optional.empty();
             if (process.isPresent()) return process.get();
@@ -67,6 +70,17 @@ final class SessionArgument {
         throw new CommandException(
                 ExitCode.NOT_FOUND,
                 "You have no session of the app " + idOrApp + ". To list your sessions, run: carrel sessions");
+    }
+
+    /// A script that has started a document may go on to extend or stop it, although no session is listed.
+    private static Optional<SessionInfo> document(ApiClient client, String app) throws IOException {
+        try {
+            String id = client.get(ApiProtocol.APPS + "/" + app, AppInfo.class).documentId();
+            return id == null ? Optional.empty() : byId(client, id);
+        } catch (ApiException error) {
+            if (error.status() == 404) return Optional.empty();
+            throw error;
+        }
     }
 
     /// Returns the only running process of a published API, or its newest process if all have ended.

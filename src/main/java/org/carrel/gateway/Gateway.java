@@ -35,6 +35,7 @@ import org.carrel.gateway.restart.SocketDescriptors;
 import org.carrel.peer.transport.FrontTunnels;
 import org.carrel.peer.transport.PeerWebSocketEndpoint;
 import org.carrel.session.access.Admission;
+import org.carrel.session.access.Documents;
 import org.carrel.session.access.Pages;
 import org.carrel.session.access.PathModeRule;
 import org.carrel.session.access.PublishedApis;
@@ -208,6 +209,10 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
     /// Sets the rule that decides which apps a user may open in path mode. Must be called before `accept`.
     public void setPathModeRule(PathModeRule rule) {
         parts.pathMode = rule;
+    }
+
+    public void setDocuments(Documents documents) {
+        parts.documents = documents;
     }
 
     public void setPublishedApis(PublishedApis apis) {

@@ -18,6 +18,7 @@ import org.carrel.gateway.tls.ListenerTls;
 import org.carrel.peer.transport.FrontTunnels;
 import org.carrel.peer.transport.PeerWebSocketEndpoint;
 import org.carrel.session.access.Admission;
+import org.carrel.session.access.Documents;
 import org.carrel.session.access.Pages;
 import org.carrel.session.access.PathModeRule;
 import org.carrel.session.access.PublishedApis;
@@ -49,6 +50,7 @@ final class GatewayContext {
     /// The endpoint through which other nodes connect over the public listener.
     volatile Optional<PeerWebSocketEndpoint> peerEndpoint = Optional.empty();
     volatile PathModeRule pathMode = PathModeRule.ALL;
+    volatile Documents documents = Documents.NONE;
     volatile PublishedApis apis = PublishedApis.NONE;
 
     volatile HttpChallenges challenges = HttpChallenges.NONE;

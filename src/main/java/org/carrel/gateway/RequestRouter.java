@@ -24,6 +24,7 @@ import org.carrel.gateway.http1.ReceivedHead;
 import org.carrel.peer.transport.PeerWebSocketEndpoint;
 import org.carrel.session.access.AccessRequest.Traffic;
 import org.carrel.session.access.Admission.ProxyFailure;
+import org.carrel.session.access.Document;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,7 @@ final class RequestRouter {
 
     private static final String API_PREFIX = "/api/";
     private static final String HEALTH_PREFIX = "/health/";
-    private static final String UNTRUSTED = "This app is blocked at this address. A user published the app, and here it"
+    static final String UNTRUSTED = "This app is blocked at this address. A user published the app, and here it"
             + " could act in the portal on your behalf. Open the portal by its host"
             + " name, or ask an administrator to mark the app as trusted.";
 
@@ -153,6 +154,17 @@ final class RequestRouter {
 
     private RoutingDecision session(ClientIdentity client, RawRequest request, Destination.InSession place) {
         Identity identity = client.identify(request, place.origin());
+        Optional<Document> document = parts.views.current().sessions().containsKey(place.id())
+                ? Optional.empty()
+                : parts.documents.find(place.id());
+        if (document.isPresent())
+            return new DocumentRouter(parts.documents, place)
+                    .route(
+                            client,
+                            request,
+                            identity,
+                            document.get(),
+                            failure -> errorPage(client, request, place, identity, failure));
         if (!(identity instanceof Known known))
             return errorPage(client, request, place, identity, new ProxyFailure.Unauthenticated(identity));
         if (!place.ownOrigin() && !mayShareOrigin(place.id(), known))

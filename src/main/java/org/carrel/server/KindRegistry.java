@@ -12,6 +12,7 @@ import org.carrel.base.Alert;
 import org.carrel.config.catalog.FrameworkLauncher;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Container;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.kind.AppKinds;
 import org.carrel.domain.kind.KindId;
@@ -157,6 +158,7 @@ public final class KindRegistry {
     public boolean supportsWarmSessions(App app) {
         return traits().has(app.kind(), KindTrait.STARTS_FOR_ANYBODY)
                 && !keepsFiles(app)
+                && app.launching().published().filter(Published::isDocument).isEmpty()
                 && app.launching().container().stream()
                         .flatMap(box -> box.volumes().stream())
                         .noneMatch(Container.Volume::isPersonal);

@@ -29,6 +29,7 @@ import org.carrel.web.rest.AuditResources;
 import org.carrel.web.rest.ChoiceMapper;
 import org.carrel.web.rest.ConfirmationService;
 import org.carrel.web.rest.CsrfCheck;
+import org.carrel.web.rest.DocumentSessions;
 import org.carrel.web.rest.EndedSessionLogs;
 import org.carrel.web.rest.EventResources;
 import org.carrel.web.rest.HistoryResources;
@@ -59,8 +60,10 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
         CsrfCheck csrf = AuthRestAdapters.csrf(auth);
         ConfirmationService confirmations = AuthRestAdapters.confirmations(auth, node.apps::addresses);
         Reauthenticator reauthentication = new Reauthenticator(AuthRestAdapters.passwords(auth), confirmations, csrf);
-        addSessionRoutes(starts);
-        addClusterRoutes(placements, members);
+        DocumentSessions documents = new DocumentSessions(
+                web.documents(), web.sessionMapper, node.settings.node().name(), node.time);
+        addSessionRoutes(starts, documents);
+        addClusterRoutes(placements, members, documents);
         web.addRoutes(new TokenResources(AuthRestAdapters.tokens(auth), web.publishers(), csrf, node.audit).routes());
         web.addRoutes(new OwnAccountResources(
                         node.users.administration,
@@ -78,14 +81,16 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
                 ProgramVersion.current().number());
     }
 
-    private void addSessionRoutes(Starts starts) {
+    private void addSessionRoutes(Starts starts, DocumentSessions documents) {
         AppCatalog catalog = node.apps.catalog();
         Views views = cluster.views;
         Audit audit = node.audit;
         Prices prices = node.extensions.find(Prices.class).orElse(new Prices(0, 0));
-        web.addRoutes(new AppResources(catalog, cluster.sessions, starts, new ChoiceMapper(prices)).routes());
+        web.addRoutes(new AppResources(catalog, web.documents(), cluster.sessions, starts, new ChoiceMapper(prices))
+                .routes());
         EndedSessionLogs pastLogs = new EndedSessionLogs(web.history, cluster.nodes);
-        web.addRoutes(new SessionResources(starts, cluster.sessions, pastLogs, views, catalog, web.sessionMapper, audit)
+        web.addRoutes(new SessionResources(
+                        starts, cluster.sessions, pastLogs, views, catalog, web.sessionMapper, documents, audit)
                 .routes());
         web.addRoutes(new WrittenFileResources(catalog, views, cluster.nodes, audit).routes());
         web.addRoutes(
@@ -98,7 +103,7 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
                 new QuotaResources(catalog, views, usage, sessions.grants, node.users::canSignIn, audit).routes());
     }
 
-    private void addClusterRoutes(Placements placements, Members members) {
+    private void addClusterRoutes(Placements placements, Members members, DocumentSessions documents) {
         AppCatalog catalog = node.apps.catalog();
         Views views = cluster.views;
         Nodes nodes = cluster.nodes;
@@ -111,9 +116,9 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
                 node.extensions.find(ActiveRevisions.class).orElse(ActiveRevisions.NONE));
         NodeTimeline timeline = node.closer.add(new NodeTimeline(views, mapper, node.time));
         web.addRoutes(new AuditResources(new AuditTrail(views, nodes), ZoneId.systemDefault()).routes());
-        web.addRoutes(
-                new EventResources(cluster.sessions, views, web.sessionMapper, mapper, web.banners, web.eventStreams)
-                        .routes());
+        web.addRoutes(new EventResources(
+                        cluster.sessions, views, web.sessionMapper, documents, mapper, web.banners, web.eventStreams)
+                .routes());
         web.addRoutes(
                 new ServiceResources(node.closer.add(placements.launches()), views, catalog, audit, web.eventStreams)
                         .routes());

@@ -210,6 +210,7 @@ public final class Server implements AutoCloseable {
         node.extensions.find(FrontTunnels.class).ifPresent(opened::attach);
         node.extensions.find(HttpChallenges.class).ifPresent(opened::setHttpChallenges);
         node.extensions.find(PathModeRule.class).ifPresent(opened::setPathModeRule);
+        opened.setDocuments(running.web().documents());
         node.extensions.find(PublishedApis.class).ifPresent(opened::setPublishedApis);
         return opened;
     }

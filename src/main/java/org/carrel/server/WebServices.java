@@ -14,6 +14,7 @@ import org.carrel.cluster.Members;
 import org.carrel.server.metrics.CountingStarts;
 import org.carrel.server.metrics.OpsHandler;
 import org.carrel.session.Starts;
+import org.carrel.session.access.Documents;
 import org.carrel.session.access.Machines;
 import org.carrel.session.placement.AccountStarts;
 import org.carrel.session.placement.Placements;
@@ -110,6 +111,10 @@ public final class WebServices {
         compatibilityApis.add(api -> new PortalPages.Mount(ownsPath, handler.apply(api)));
     }
 
+    Documents documents() {
+        return node.extensions.find(Documents.class).orElse(Documents.NONE);
+    }
+
     Publishers publishers() {
         return node.extensions.find(Publishers.class).orElse(Publishers.NONE);
     }
@@ -132,8 +137,8 @@ public final class WebServices {
         Runnable expectStart = node.apps.processLauncher::expectStart;
         addPages(new UserPages(responses, links, node.apps.catalog(), passwords, publishers(), courses, expectStart)
                 .routes());
-        SessionLookup lookup =
-                new SessionLookup(cluster.views, history, node.apps.catalog(), node.users.statuses, courses);
+        SessionLookup lookup = new SessionLookup(
+                cluster.views, history, node.apps.catalog(), node.users.statuses, courses, documents());
         SessionActions actions =
                 new SessionActions(starts, cluster.sessions, cluster.views, cluster.admission, node.audit);
         SignInPages signIn = new SignInPages(responses, actions, node.users.auth, node.users.providers);

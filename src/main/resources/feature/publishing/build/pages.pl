@@ -1,4 +1,5 @@
 # Serves the files of the working directory on a socket: perl pages.pl SOCKET
+# It runs for documents in the apps directory, and during an upgrade from 0.10.0 (docs/adr/0110).
 # CARREL_ENTRY is the start page. Directory listings, the manifest and hidden files are not served.
 # If the directory CARREL_OUTPUT exists, it is served instead. It holds the output of a scheduled run.
 # It forks for each connection and uses only modules of perl-base, so a session needs just a few megabytes.
@@ -89,7 +90,7 @@ sub answer {
     my $start = enter_output();
     if ($path eq '') {
         $path = $start;
-        return head($client, '302 Found', 0, 'Location: ./' . escaped($path)) if $path =~ m{/};
+        return head($client, '302 Found', 0, 'Location: ./' . escaped($path)) if $path =~ m{/|\.(?!html?\z)\w+\z}i;
     } elsif (-d $path) {
         return head($client, '302 Found', 0, 'Location: ./' . escaped($path =~ s{.*/}{}sr) . '/') if $path !~ m{/\z};
         $path .= -f "${path}index.html" ? 'index.html' : 'index.htm';

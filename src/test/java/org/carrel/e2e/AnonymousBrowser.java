@@ -88,6 +88,22 @@ final class AnonymousBrowser {
         return answer;
     }
 
+    /// Signs in at the current host, which must be one of the portal's.
+    AnonymousBrowser signIn(String user) throws IOException {
+        RawHttp answer = RawHttp.send(
+                port,
+                host,
+                "POST",
+                "/sign-in",
+                "user=" + user + "&password=" + RunningCarrel.PASSWORD,
+                "Origin: http://" + host,
+                "Content-Type: application/x-www-form-urlencoded");
+        Matcher cookie = COOKIE.matcher(answer.head());
+        while (cookie.find())
+            jars.computeIfAbsent(host, _ -> new LinkedHashMap<>()).put(cookie.group(1), cookie.group(2));
+        return this;
+    }
+
     /// Returns the ID of the session whose origin the browser has reached.
     String session() {
         return host.substring(0, host.indexOf('.'));

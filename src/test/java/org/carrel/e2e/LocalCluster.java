@@ -25,6 +25,7 @@ final class LocalCluster implements AutoCloseable {
     private final Path directory;
     private final UnaryOperator<String> signIn;
     private final String extraSettings;
+    private final List<String> program;
     private final List<RunningCarrel> nodes = new ArrayList<>();
 
     /// Starts a cluster.
@@ -43,6 +44,13 @@ final class LocalCluster implements AutoCloseable {
     /// Starts a cluster with additional settings.
     /// @param extraSettings YAML lines for all nodes; lines indented by two spaces continue the `apps` section
     LocalCluster(String network, int count, UnaryOperator<String> signIn, String extraSettings) throws Exception {
+        this(network, count, signIn, extraSettings, List.of());
+    }
+
+    /// @param program the command that runs another version of Carrel, or an empty list
+    LocalCluster(String network, int count, UnaryOperator<String> signIn, String extraSettings, List<String> program)
+            throws Exception {
+        this.program = program;
         this.signIn = signIn;
         this.extraSettings = extraSettings;
         directory = Files.createTempDirectory(Path.of("/tmp"), "ck");
@@ -101,6 +109,7 @@ final class LocalCluster implements AutoCloseable {
             Files.copy(nodes.getFirst().state().resolve("users"), users, StandardCopyOption.REPLACE_EXISTING);
             Files.setPosixFilePermissions(users, PosixFilePermissions.fromString("rw-r--r--"));
         }
+        node.program = program;
         nodes.add(node);
         Path settings = node.state().resolve("carrel.yaml");
         Files.writeString(

@@ -4,22 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Map;
+import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
 /// The scenario `public-apps`: an app is opened on one node, visited on another, and closed on the third.
 @LongScenario("public-apps")
+@Needs(Needs.Thing.R)
 class PublicAppVisitorsTest {
     private static final String TEXT = "High tide at noon";
+    private static final String APP = "shiny::shinyApp(shiny::p('" + TEXT + "'), function(input) {})";
 
     @Test
     void visitors_use_an_app_within_the_limit_and_only_while_it_is_public() throws Exception {
-        try (LocalCluster cluster =
-                new LocalCluster("127.0.192.", 3, _ -> "", "publishing: {users: [ada], visitors: 1}\n")) {
+        try (LocalCluster cluster = new LocalCluster(
+                "127.0.192.", 3, _ -> "", "publishing: {users: [ada], visitors: 1, cran: /var/empty}\n")) {
             PublishClient ada = PublishClient.of(cluster.nodes().getFirst(), "ada");
             int port = cluster.nodes().get(1).port;
             String guid = ada.create("tides");
-            assertThat(ada.publish(guid, Map.of("manifest.json", PublishClient.manifest("static"), "index.html", TEXT))
+            assertThat(ada.publish(guid, Map.of("manifest.json", PublishClient.manifest("shiny"), "app.R", APP))
                             .error())
                     .isEmpty();
             AnonymousBrowser visitor = new AnonymousBrowser(port, "/app/tides");

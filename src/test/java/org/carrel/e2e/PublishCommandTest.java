@@ -188,6 +188,14 @@ class PublishCommandTest {
     }
 
     @Test
+    void a_script_can_start_and_stop_a_document_by_its_name() throws Exception {
+        runSuccessfully("publish", page("almanac", "text"));
+        variables.put("CARREL_TOKEN", carrel.tokenOf("ada", "use"));
+        assertThat(runSuccessfully("start", "almanac")).contains(".localhost:");
+        assertThat(runSuccessfully("stop", "almanac", "--yes")).contains("Stopped almanac");
+    }
+
+    @Test
     void a_dry_run_lists_the_files_to_upload_and_creates_nothing() throws Exception {
         String directory = page("dry", "text");
         Files.writeString(Path.of(directory, ".env"), "");

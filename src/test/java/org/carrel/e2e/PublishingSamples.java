@@ -33,6 +33,7 @@ record PublishingSamples(RunningRelease release, PublishClient publisher, SmtpSe
         release.expect("a public app", path, "'live':1", "High and low water", "'visitors':true");
         release.expect("an app's picture", path + "/picture", "PNG");
         release.expect("an uploaded bundle", path + "/versions/1/bundle");
+        release.post("/sessions", "{'app':'" + StoredState.PUBLISHED_PAGES + "'}");
         expectContent("a published page", guid + "/", "Tide tables");
     }
 

@@ -57,7 +57,7 @@ class QuartoPublishTest {
         return laptop.run("bash", "-c", AT_A_TERMINAL, "-", options);
     }
 
-    /// Returns the page of ada's only app from a new session.
+    /// Returns the page of ada's only app through the session API.
     private static String page(RunningCarrel node, String session) throws Exception {
         JsonNode apps = node.get("ada", "/api/v1/published").get("items");
         assertThat(apps).hasSize(1);

@@ -97,6 +97,7 @@ final class PortalSampleData {
                         null,
                         null,
                         null,
+                        null,
                         null));
     }
 
@@ -118,6 +119,7 @@ final class PortalSampleData {
                 null,
                 typicalStartMs,
                 category,
+                null,
                 null,
                 null,
                 null,

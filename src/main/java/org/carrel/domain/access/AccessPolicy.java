@@ -168,6 +168,17 @@ public final class AccessPolicy {
                 .isPresent();
     }
 
+    /// Returns whether a signed-in user may read a document at its own address. The check runs for every request.
+    public static boolean mayReadDocument(Principal who, Audience audience, UserStatus.Lookup users) {
+        return current(who, users).filter(audience::includes).isPresent();
+    }
+
+    /// Returns whether a member of a document's audience may choose one of its versions.
+    public static boolean mayPreview(Principal who, Set<UserId> owners, UserStatus.Lookup users) {
+        return owners.contains(who.user())
+                || current(who, users).filter(ADMINISTRATORS::includes).isPresent();
+    }
+
     /// Returns whether a member of a report's audience may see one of its outputs. A version may have been replaced
     /// because it showed too much, so only the owners keep access to its outputs.
     public static boolean maySeeOutput(Owner user, Set<UserId> owners, boolean isOfLiveVersion) {

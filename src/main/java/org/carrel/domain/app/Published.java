@@ -9,11 +9,16 @@ import java.util.regex.Pattern;
 /// @param guid the GUID of the published app
 /// @param release identifies the files and packages with which sessions start
 /// @param secrets secret environment variables. Only the system users that run the app's sessions may read them
-public record Published(String guid, String release, Map<String, SecretValue> secrets) {
+/// @param isDocument whether gateways serve the release without a session
+public record Published(String guid, String release, Map<String, SecretValue> secrets, boolean isDocument) {
     public static final Pattern GUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     public Published {
         secrets = Map.copyOf(secrets);
+    }
+
+    public Published(String guid, String release, Map<String, SecretValue> secrets) {
+        this(guid, release, secrets, false);
     }
 
     /// Adds `R_CONFIG_ACTIVE=rsconnect`, unless the publisher has set that variable. Posit Connect does the same

@@ -8,6 +8,7 @@ import org.carrel.domain.session.SessionId;
 
 /// Maps host names and paths to their destinations. This record is the only definition of Carrel's URL layout.
 /// * A session with its own host name gets all paths on `<id>.<contentDomain>` except `/.carrel/`.
+/// * A published document has a permanent ID, and is addressed like a session with that ID.
 /// * A service with its own host name gets all paths on that host except `/.carrel/`.
 ///
 /// The portal's host serves these paths:
@@ -144,6 +145,11 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         String keptPath = rules.prefix() == ProxyRules.Prefix.KEEP ? SESSION_PREFIX + id + "/" : "/";
         if (!hasOwnOrigins(hostIn(authority))) return SESSION_PREFIX + id + "/";
         return originFor(id, scheme, authority) + keptPath;
+    }
+
+    /// Returns the URL of a document, which ends with a slash.
+    public String addressOfDocument(SessionId id, String scheme, String authority) {
+        return (hasOwnOrigins(hostIn(authority)) ? originFor(id, scheme, authority) : SESSION_PREFIX + id) + "/";
     }
 
     /// Returns a session's web origin (scheme, host and port). Call this method only if `hasOwnOrigins` returns

@@ -23,6 +23,7 @@ import org.carrel.feature.publishing.content.ApiDirectory;
 import org.carrel.feature.publishing.content.ApiLoads;
 import org.carrel.feature.publishing.content.ApiProcesses;
 import org.carrel.feature.publishing.content.ContentAccess;
+import org.carrel.feature.publishing.content.DocumentDirectory;
 import org.carrel.feature.publishing.content.DocumentFiles;
 import org.carrel.feature.publishing.details.MemoryResources;
 import org.carrel.feature.publishing.details.OptionResources;
@@ -68,6 +69,8 @@ import org.carrel.feature.publishing.service.UploadOnlyPublishService;
 import org.carrel.feature.publishing.service.UploadedFiles;
 import org.carrel.feature.publishing.visits.CallCounter;
 import org.carrel.feature.publishing.visits.DailyCalls;
+import org.carrel.feature.publishing.visits.DocumentVisits;
+import org.carrel.feature.publishing.visits.VisitCounter;
 import org.carrel.feature.publishing.visits.VisitReport;
 import org.carrel.feature.publishing.visits.VisitResources;
 import org.carrel.feature.publishing.web.PublishedMapper;
@@ -80,6 +83,7 @@ import org.carrel.server.RunningNode;
 import org.carrel.server.SessionServices;
 import org.carrel.server.WebServices;
 import org.carrel.server.host.StateDirectory;
+import org.carrel.session.access.Documents;
 import org.carrel.session.access.PathModeRule;
 import org.carrel.session.access.PredecessorConnections;
 import org.carrel.session.access.PublishedApis;
@@ -109,6 +113,7 @@ final class PublishingStartup implements Feature.Startup {
     private final AppDetailsStore details;
     private final UploadedFiles uploads;
     private final CallCounter calls;
+    private final VisitCounter visits;
     private final PublicApps publicApps;
     private final Pins pins;
     private final ProcessRanges processRanges;
@@ -141,6 +146,7 @@ final class PublishingStartup implements Feature.Startup {
         details = new AppDetailsStore(node.store.map(AppDetailsStore.TYPE), store, archives);
         uploads = new UploadedFiles(store, details, archives, others);
         calls = node.closer.add(new CallCounter(store.attach(node.store.map(DailyCalls.TYPE)), time));
+        visits = node.closer.add(new VisitCounter(store.attach(node.store.map(DocumentVisits.TYPE)), time));
         processRanges = new ProcessRanges(
                 store.attach(node.store.map(ProcessRanges.TYPE)), rules.apis().maxProcesses());
         toolchain = LocalToolchain.open(
@@ -206,7 +212,7 @@ final class PublishingStartup implements Feature.Startup {
         web.addRoutes(new UploadedFileResources(publishing, mapper, details, uploads, node.audit).routes());
         web.addRoutes(new MemoryResources(publishing, details, rules, running.cluster().views).routes());
         web.addRoutes(new OptionResources(new OptionEditor(publishing, store, options)).routes());
-        web.addRoutes(new VisitResources(publishing, new VisitReport(web.history, calls, time)).routes());
+        web.addRoutes(new VisitResources(publishing, new VisitReport(web.history, calls, visits, time)).routes());
         web.addRoutes(new PublishedResources(publishing, mapper, node.users::canSignIn, node.users::all).routes());
         serveContent(web, publishing, scaleApis(running, publishing));
         web.addCompatibilityApi(
@@ -234,6 +240,17 @@ final class PublishingStartup implements Feature.Startup {
 
     private void serveContent(WebServices web, Publishing publishing, ApiProcesses processes) {
         ContentAccess access = new ContentAccess(store, node.users.statuses, app -> calls.count(app.guid()));
+        node.extensions.provide(
+                Documents.class,
+                new DocumentDirectory(new DocumentDirectory.Parts(
+                        store,
+                        catalog,
+                        access,
+                        node.users.statuses,
+                        outputs::of,
+                        documents,
+                        visits,
+                        web.history.views())));
         node.extensions.provide(PublishedApis.class, new ApiDirectory(access, loads, processes));
         web.addCompatibilityApi(
                 ContentUrlHandler::handles,

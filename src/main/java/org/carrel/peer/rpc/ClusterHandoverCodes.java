@@ -11,7 +11,7 @@ import org.carrel.peer.transport.PeerCalls;
 
 /// Issues and redeems handover codes for any session in the cluster, by calling the node that runs the session.
 ///
-/// A pool machine (see `Machines`) belongs to no node, so its code stays on the node that issued it. To redeem such a
+/// A document or a pool machine belongs to no node, so its code stays on the node that issued it. To redeem such a
 /// code, this class queries all nodes.
 public final class ClusterHandoverCodes implements HandOverCodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

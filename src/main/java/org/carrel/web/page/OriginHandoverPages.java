@@ -28,6 +28,7 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Visitor;
+import org.carrel.session.access.Document;
 import org.carrel.session.access.Machines;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ProblemResponses;
@@ -100,7 +101,7 @@ record OriginHandoverPages(
     /// The session or service that a handover signs the user in to.
     /// @param codeHolder the target session, or one replica of the target service. Its node stores the single-use
     ///     code
-    /// @param codes the code store of that node. If the target is a cloud instance, this is the local store
+    /// @param codes the code store of that node. For a document or a cloud instance, this is the local store
     /// @param redeemUrl the URL that exchanges the code for a cookie, without the `code` parameter
     private record Target(Origin origin, SessionId codeHolder, HandOverCodes codes, String redeemUrl) {}
 
@@ -188,6 +189,9 @@ record OriginHandoverPages(
         Optional<Answer> bookmark = new BookmarkRedirect(links, lookup).ofHandover(request);
         if (bookmark.isPresent()) return bookmark.get();
         String id = request.parameters().getOrDefault("session", "");
+        if (SessionId.isWellFormed(id)
+                && lookup.documents().find(new SessionId(id)).isPresent())
+            return responses.refusal(request, 403, "refused", "The request was refused", Document.NO_ACCESS);
         Optional<Answer.Whole> past = SessionId.isWellFormed(id)
                 ? endedPages.pastSessionPage(request, new SessionId(id), "", "/web")
                 : Optional.empty();
@@ -202,9 +206,15 @@ record OriginHandoverPages(
         Addresses addresses = links.addresses().get();
         if (!SessionId.isWellFormed(id) || addresses.contentDomain().isEmpty()) return Optional.empty();
         SessionId own = new SessionId(id);
-        boolean isMachine = lookup.findUsableSession(own, principal).isEmpty();
-        if (isMachine && !machines.isAssignedTo(own, principal.user())) return Optional.empty();
-        HandOverCodes issuer = isMachine ? auth.codes() : codes;
+        boolean isSession = lookup.findUsableSession(own, principal).isPresent();
+        boolean isAllowed = isSession
+                || lookup.documents()
+                        .find(own)
+                        .filter(it -> it.admits(principal))
+                        .isPresent()
+                || machines.isAssignedTo(own, principal.user());
+        if (!isAllowed) return Optional.empty();
+        HandOverCodes issuer = isSession ? codes : auth.codes();
         String origin = addresses.originFor(own, head.scheme(), head.authority());
         return Optional.of(
                 new Target(new Origin.OfSession(own), own, issuer, origin + Addresses.RESERVED_PREFIX + "/enter?"));
@@ -284,9 +294,14 @@ record OriginHandoverPages(
                 List.of(cookie.get(), AuthCookies.clear(head.scheme(), AuthCookies.VERIFIER)));
     }
 
-    private static Entry withOrigin(Entry entry, Origin origin) {
+    private Entry withOrigin(Entry entry, Origin origin) {
         return switch (origin) {
-            case Origin.OfSession(var id) -> entry.with("session", id);
+            case Origin.OfSession(var id) ->
+                lookup.documents()
+                        .find(id)
+                        .map(it -> entry.with("app", it.app()))
+                        .orElse(entry)
+                        .with("session", id);
             case Origin.OfService(var app) -> entry.with("service", app);
             case Origin.OfPortal _, Origin.BelowPortal _ -> entry;
         };

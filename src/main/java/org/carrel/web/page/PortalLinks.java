@@ -21,6 +21,7 @@ import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.sharing.ShareRole;
 import org.carrel.domain.user.UserId;
+import org.carrel.session.access.Document;
 
 /// Builds the URLs of the portal and of sessions.
 /// @param rules returns the proxy rules for a kind of app. The rules determine the URLs of the app's sessions
@@ -62,6 +63,12 @@ public record PortalLinks(
     /// Returns the URL of a ready session.
     String addressOf(Session session, RequestHead head) {
         return addresses.get().addressOf(session.id(), rules.apply(session.kind()), head.scheme(), head.authority());
+    }
+
+    /// Returns the URL of the document's page that the requested app link opens.
+    String pageOf(Document document, RequestHead head) {
+        return addresses.get().addressOfDocument(document.id(), head.scheme(), head.authority())
+                + deepLink(head).relativeUrl();
     }
 
     /// Returns the portal's scheme, host and port. If the request went to one of the portal's host names, the

@@ -21,11 +21,17 @@ import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Principal;
+import org.carrel.session.access.Documents;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the sessions and apps that a page may show to a user.
 public record SessionLookup(
-        Views views, History history, AppCatalog catalog, UserStatuses users, CourseAccess courses) {
+        Views views,
+        History history,
+        AppCatalog catalog,
+        UserStatuses users,
+        CourseAccess courses,
+        Documents documents) {
     boolean mayAskToJoin(Principal principal, Session session) {
         return AccessPolicy.mayAskToJoin(principal, session, courses.teaches(principal, session));
     }

@@ -31,6 +31,7 @@ import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
+import org.carrel.session.access.Documents;
 import org.carrel.web.page.PageFacts.ConsentFacts;
 import org.carrel.web.page.PageFacts.NodeUnreachableFacts;
 import org.carrel.web.page.PageFacts.NoticeFacts;
@@ -64,6 +65,9 @@ record StartPages(
     Answer open(Request request, Principal principal) throws InterruptedException {
         Optional<StartTarget> target = resolveTarget(request, principal);
         if (target.isEmpty()) return responses.notFound(request);
+        Optional<Answer> document =
+                openDocument(request, principal, target.get().key());
+        if (document.isPresent()) return document.get();
         View view = lookup.views().current();
         Optional<Session> live = lookup.findLiveSession(target.get().key());
         // A link from another site may open the user's session, but needs consent to open a specific location in it.
@@ -89,6 +93,17 @@ record StartPages(
                 : target.get().action().answer(request);
     }
 
+    /// Reading a document starts nothing, so a link from another site needs no consent.
+    private Optional<Answer> openDocument(Request request, Principal principal, SessionKey key) {
+        return switch (lookup.documents().open(principal, key.app(), key.name())) {
+            case Documents.Opened(var document) ->
+                Optional.of(PageWriter.redirect(302, links.pageOf(document, request.head())));
+            case Documents.Refused(var reason) ->
+                Optional.of(responses.refusal(request, 404, "refused", "The request was refused", reason));
+            case Documents.NeedsSession() -> Optional.empty();
+        };
+    }
+
     private boolean mayStart(RequestHead head, Principal principal) {
         return Navigation.mayStart(head)
                 || head.method().equals("GET")
@@ -102,7 +117,10 @@ record StartPages(
         if (objection.isPresent())
             return responses.refusal(request, 403, "refused", "The session was not started", objection.get());
         Optional<StartTarget> target = resolveTarget(request, principal);
-        return target.isPresent() ? target.get().action().answer(request) : responses.notFound(request);
+        if (target.isEmpty()) return responses.notFound(request);
+        Optional<Answer> document =
+                openDocument(request, principal, target.get().key());
+        return document.isPresent() ? document.get() : target.get().action().answer(request);
     }
 
     Answer waiting(Request request, Principal principal) {

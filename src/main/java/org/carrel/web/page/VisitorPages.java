@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.auth.Auth;
+import org.carrel.auth.identity.Identities;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestHead;
@@ -35,6 +36,7 @@ import org.carrel.session.SessionRequest;
 import org.carrel.session.StartResult;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.access.Documents;
 import org.carrel.web.page.VisitorPageWriter.PageModel;
 import org.carrel.web.rest.ProblemResponses;
 import org.carrel.web.rest.QueueTickets;
@@ -83,7 +85,13 @@ final class VisitorPages {
     Optional<Answer> open(Request request) throws InterruptedException {
         Optional<Entry> entry = entry(request.head().path().substring("/app/".length()));
         if (entry.isEmpty()) return Optional.empty();
-        return Optional.of(open(request, entry.get()));
+        Principal anybody = Identities.Identity.Known.ANYBODY.principal();
+        return switch (lookup.documents().open(anybody, entry.get().app().id(), SessionKey.DEFAULT_NAME)) {
+            case Documents.Opened(var document) ->
+                Optional.of(PageWriter.redirect(302, links.pageOf(document, request.head())));
+            case Documents.Refused _ -> Optional.empty();
+            case Documents.NeedsSession() -> Optional.of(open(request, entry.get()));
+        };
     }
 
     private Optional<Entry> entry(String name) {

@@ -26,13 +26,15 @@ import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.session.Sessions;
 import org.carrel.session.Starts;
+import org.carrel.session.access.Documents;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoints for the app catalog. If the caller has no access to an app, the endpoints treat the app
 /// as nonexistent.
-public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts starts, ChoiceMapper choices) {
+public record AppResources(
+        AppCatalog appCatalog, Documents documents, Sessions sessions, Starts starts, ChoiceMapper choices) {
 
     public List<Route> routes() {
         return List.of(
@@ -136,13 +138,19 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
 
     private AppInfo info(Entry entry, Principal caller) {
         App app = entry.app();
+        String documentId =
+                documents.open(caller, app.id(), SessionKey.DEFAULT_NAME) instanceof Documents.Opened(var it)
+                        ? it.id().value()
+                        : null;
         Optional<Message> problem = entry.problem()
                 .filter(_ -> !starts.canStartElsewhere(app))
                 .or(() -> starts.missingEngine(app))
-                .or(() -> capacityProblem(app));
+                .or(() -> capacityProblem(app))
+                .filter(_ -> documentId == null);
         Choices available = starts.choices().availableTo(caller, app);
-        Optional<Duration> typicalStartTime =
-                sessions.typicalStartTime(new SessionKey(caller.user(), app.id(), SessionKey.DEFAULT_NAME));
+        Optional<Duration> typicalStartTime = sessions.typicalStartTime(
+                        new SessionKey(caller.user(), app.id(), SessionKey.DEFAULT_NAME))
+                .filter(_ -> documentId == null);
         return new AppInfo(
                 app.id().value(),
                 app.kind().value(),
@@ -159,7 +167,8 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
                         : choices.toInfo(app, available, available.options().defaults(), _ -> Optional.empty()),
                 app.audience().isManagedBy(caller) ? true : null,
                 app.audience().sharing().administrators() ? true : null,
-                problem.map(Message::toField).orElse(null));
+                problem.map(Message::toField).orElse(null),
+                documentId);
     }
 
     /// Returns an error message if no node is large enough for the app. If the app offers choices, such as the
@@ -183,6 +192,7 @@ public record AppResources(AppCatalog appCatalog, Sessions sessions, Starts star
                 logoUrl(app.id()),
                 null,
                 app.category().orElse(null),
+                null,
                 null,
                 null,
                 null,

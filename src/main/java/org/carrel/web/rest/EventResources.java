@@ -1,6 +1,7 @@
 package org.carrel.web.rest;
 
 import java.util.List;
+import java.util.Optional;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.Event;
@@ -24,6 +25,7 @@ public final class EventResources {
     private final Sessions sessions;
     private final Views views;
     private final SessionMapper mapper;
+    private final DocumentSessions documents;
     private final NodeEvents nodes;
     private final Banners banners;
     private final EventStreams eventStreams;
@@ -32,6 +34,7 @@ public final class EventResources {
             Sessions sessions,
             Views views,
             SessionMapper mapper,
+            DocumentSessions documents,
             NodeMapper nodes,
             Banners banners,
             EventStreams eventStreams) {
@@ -40,6 +43,7 @@ public final class EventResources {
         this.sessions = sessions;
         this.views = views;
         this.mapper = mapper;
+        this.documents = documents;
         this.eventStreams = eventStreams;
     }
 
@@ -70,6 +74,8 @@ public final class EventResources {
     }
 
     private Answer streamSession(ApiCall apiCall) {
+        Optional<Answer> document = documents.events(apiCall);
+        if (document.isPresent()) return document.get();
         Session session = SessionResources.sessionFor(apiCall, views);
         Viewer viewer = mapper.viewerOf(apiCall);
         return eventStreams.open(apiCall, caller -> {

@@ -52,6 +52,7 @@ public record SessionResources(
         Views views,
         AppCatalog appCatalog,
         SessionMapper mapper,
+        DocumentSessions documents,
         Audit audit) {
     static final String SESSION_PATH = ApiProtocol.SESSIONS + "/{id}";
     private static final Logger LOG = LoggerFactory.getLogger(SessionResources.class);
@@ -96,7 +97,8 @@ public record SessionResources(
                         .answers(
                                 201,
                                 SessionInfo.class,
-                                "the session is starting; follow its event stream until it is ready")
+                                "the session is starting; follow its event stream until it is ready."
+                                        + " A published document is ready at once, and is not listed as a session")
                         .answers(200, SessionInfo.class, "the session already exists")
                         .fails(
                                 400,
@@ -115,7 +117,7 @@ public record SessionResources(
                         .requires(AccessRule.USE)
                         .answers(200, SessionInfo.class, "the session")
                         .fails(404, "the session does not exist or belongs to another user")
-                        .handledBy(apiCall -> ApiCall.json(200, info(visibleSession(apiCall), apiCall))),
+                        .handledBy(this::show),
                 Route.delete(
                                 SESSION_PATH,
                                 "stopSession",
@@ -199,6 +201,10 @@ public record SessionResources(
         return ApiCall.items(found);
     }
 
+    private Answer show(ApiCall apiCall) {
+        return documents.show(apiCall).orElseGet(() -> ApiCall.json(200, info(visibleSession(apiCall), apiCall)));
+    }
+
     private Answer start(ApiCall apiCall) throws IOException, InterruptedException {
         if (apiCall.request().authMethod() == AuthMethod.LOCAL)
             throw apiCall.refuse(
@@ -211,6 +217,10 @@ public record SessionResources(
         View view = views.current();
         Optional<Session> unreachable = view.live(key)
                 .filter(it -> apiCall.owns(it) && view.unreachableSince(it).isPresent());
+        // A document may still have a session from an earlier version of Carrel.
+        boolean isRunning = view.live(key).filter(apiCall::owns).isPresent() && unreachable.isEmpty();
+        Optional<Answer> document = isRunning ? Optional.empty() : documents.start(apiCall, key);
+        if (document.isPresent()) return document.get();
         if (unreachable.isPresent() && !request.elsewhere() && !request.waits())
             return UnreachableSessionErrors.cannotReopen(apiCall.head(), unreachable.get(), view);
         StartResult result = starts.start(request);
@@ -316,6 +326,8 @@ public record SessionResources(
     }
 
     private Answer stop(ApiCall apiCall) throws InterruptedException {
+        Optional<Answer> document = documents.stop(apiCall);
+        if (document.isPresent()) return document.get();
         Session session = session(apiCall);
         String by = apiCall.caller().user().value();
         End end = reason(apiCall).map(it -> End.Stopped.withReason(by, it)).orElseGet(() -> new End.Stopped(by));
@@ -346,6 +358,8 @@ public record SessionResources(
     }
 
     private Answer extend(ApiCall apiCall) throws InterruptedException {
+        Optional<Answer> document = documents.show(apiCall);
+        if (document.isPresent()) return document.get();
         Session session = session(apiCall);
         Session updated = sessions.extend(session.id(), apiCall.caller().user())
                 .orElseThrow(() -> unavailable(session, UnreachableSessionErrors.Change.EXTEND, apiCall));
@@ -353,6 +367,8 @@ public record SessionResources(
     }
 
     private Answer log(ApiCall apiCall) throws InterruptedException {
+        Optional<Answer> document = documents.log(apiCall);
+        if (document.isPresent()) return document.get();
         int lines = apiCall.number("lines", DEFAULT_LOG_LINES, 1, MAX_LOG_LINES);
         StringBuilder text = new StringBuilder();
         Optional<Session> present = Optional.of(apiCall.pathParameter("id"))

@@ -66,6 +66,7 @@ import org.carrel.server.metrics.OpsHandler;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.Admission.ProxyFailure;
 import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.access.Documents;
 import org.carrel.session.access.Machines;
 import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAgent;
@@ -166,7 +167,12 @@ public final class PortalPagesFixture implements AutoCloseable {
         PortalLinks links = new PortalLinks(
                 () -> addresses, _ -> ProxyRules.PLAIN, agent, auth.signer(), "localhost", compatibility);
         SessionLookup lookup = new SessionLookup(
-                agent, new History(agent, _ -> historyNode), agent, agent.users.statuses, CourseAccess.NONE);
+                agent,
+                new History(agent, _ -> historyNode),
+                agent,
+                agent.users.statuses,
+                CourseAccess.NONE,
+                Documents.NONE);
         SessionActions actions =
                 new SessionActions(agent, agent, agent, _ -> new Admission.Verdict.Absent(), audited::add);
         return new PortalPages(

@@ -111,6 +111,7 @@ import org.carrel.feature.users.UserResources;
 import org.carrel.launch.GroupFolder;
 import org.carrel.session.QuotaGrants;
 import org.carrel.session.ServiceLauncher;
+import org.carrel.session.access.Documents;
 import org.carrel.session.placement.GrantStore;
 import org.carrel.support.CourseFixture;
 import org.carrel.support.FakeAccountFiles;
@@ -215,7 +216,10 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                 session -> Optional.ofNullable(pageErrors.get(session)));
         History history = new History(agent, this::at);
         List<Route> routes = new ArrayList<>();
-        routes.addAll(new AppResources(agent, agent, agent, new ChoiceMapper(new Prices(50_000, 20_000))).routes());
+        var documents = new DocumentSessions(Documents.NONE, sessionMapper, new NodeName("n1"), () -> FakeAgent.NOW);
+        routes.addAll(
+                new AppResources(agent, Documents.NONE, agent, agent, new ChoiceMapper(new Prices(50_000, 20_000)))
+                        .routes());
         routes.addAll(new SessionResources(
                         agent,
                         agent,
@@ -223,6 +227,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                         agent,
                         agent,
                         sessionMapper,
+                        documents,
                         audited::add)
                 .routes());
         routes.addAll(new WrittenFileResources(agent, agent, this::at, audited::add).routes());
@@ -233,7 +238,8 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(new SharingResources(new SharingService(agent, audited::add), agent, sessionMapper).routes());
         EventStreams eventStreams = new EventStreams(this);
         routes.addAll(new TicketResources(agent, agent, audited::add, eventStreams).routes());
-        routes.addAll(new EventResources(agent, agent, sessionMapper, nodes, notices, eventStreams).routes());
+        routes.addAll(
+                new EventResources(agent, agent, sessionMapper, documents, nodes, notices, eventStreams).routes());
         CourseMapper courseMapper = new CourseMapper(courses.courses, agent, usage, sessionMapper);
         routes.addAll(
                 new CourseResources(courses.courses, history, courseMapper, teaching.service, audited::add).routes());

@@ -68,6 +68,11 @@ public record PublishedApp(
         return visitors.isPresent();
     }
 
+    /// Returns the live version. Until a version is live, returns the newest built version, which the owners can use.
+    public Optional<AppVersion> defaultVersion() {
+        return history.live().or(() -> history.built().findFirst());
+    }
+
     public boolean isPin() {
         return history.live().filter(AppVersion::isPin).isPresent();
     }

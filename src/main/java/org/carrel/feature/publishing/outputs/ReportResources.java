@@ -54,7 +54,7 @@ record ReportResources(
     /// @param outputs newest first
     public record ReportInfo(String guid, String title, String url, boolean subscribed, List<ReportOutput> outputs) {}
 
-    /// @param url opens the output in a session
+    /// @param url opens the output in a browser
     public record ReportOutput(String run, Instant at, int version, String url, String downloadUrl) {}
 
     /// @param canSend whether the server can send email

@@ -162,8 +162,10 @@ public final class BuildRunner implements AutoCloseable {
         for (String name : app.variables().removedSince(before))
             buildLog.info("The variable " + name + " was removed.");
         Release release = withPermit(context, () -> parts.toolchain().build(context));
-        buildLog.info("Starting the app once to check that it responds.");
-        parts.trial().run(app, deployment, release, buildLog);
+        if (!release.isStatic()) {
+            buildLog.info("Starting the app once to check that it responds.");
+            parts.trial().run(app, deployment, release, buildLog);
+        }
         new ReleaseDistribution(parts.others(), parts.time()).run(release, buildLog);
         return release;
     }

@@ -62,7 +62,14 @@ import org.carrel.session.access.PathModeRule;
 /// If this node cannot run a published app, another node may still be able to. The catalog therefore reports such a
 /// problem only for sessions that would start on this node.
 public final class PublishedCatalog extends ForwardingAppCatalog implements PathModeRule {
-    private static final Pattern PREVIEW = Pattern.compile(AppVersion.PREVIEW_PREFIX + "[0-9]+");
+    public static final Message OWNERS_ONLY = Message.of(
+            "preview.owners-only", "only the app's owners can choose a version; open the app from the portal");
+    public static final Message NO_VERSION = Message.of(
+            "preview.not-found",
+            "this version does not exist or was not built; see the app's page for the available versions");
+    public static final Message NO_OUTPUT =
+            Message.plain("this output is no longer available; open the report from the portal");
+    public static final Pattern PREVIEW = Pattern.compile(AppVersion.PREVIEW_PREFIX + "[0-9]+");
 
     /// Names the directory that `pages.pl` serves if it exists.
     private static final String OUTPUT_VARIABLE = "CARREL_OUTPUT";
@@ -122,10 +129,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         return made;
     }
 
-    /// Returns the live release. Until a version is live, returns the newest built release, which the owners can
-    /// use.
     private static Optional<Release> defaultRelease(PublishedApp app) {
-        return app.history().live().or(() -> app.history().built().findFirst()).flatMap(AppVersion::release);
+        return app.defaultVersion().flatMap(AppVersion::release);
     }
 
     /// Returns the app definition for a release. Whether the sessions use the app's storage depends on
@@ -151,7 +156,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
                 .with(new Hosting(hasStorage, wanted.workingCopy() && runsCode, wanted.wholeQuery()))
                 .withMemoryLimit(allowed.limitBytes())
                 .withPublished(new Published(
-                        app.guid(), release.name(), app.variables().values()));
+                        app.guid(), release.name(), app.variables().values(), release.isStatic()));
         return new App(
                         app.app(),
                         command.kind(),
@@ -168,7 +173,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
                 .with(wanted.storage() && !hasStorage ? Map.of(Hosting.DATA_DIRECTORY, ".") : Map.of());
     }
 
-    /// The sessions of a document follow a link, so that they show a new output without a restart.
+    /// A document has sessions only during an upgrade from 0.10.0 (docs/adr/0110). They follow a link, so that they
+    /// show a new output without a restart.
     private Map<String, String> environment(PublishedApp app, Release release, Toolchain.Command command) {
         Map<String, String> environment = new HashMap<>(command.environment());
         Stream.concat(app.history().live().stream(), app.history().built())
@@ -214,7 +220,8 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         return claim(session.app()).filter(app -> !app.created().isAfter(session.since()));
     }
 
-    private Optional<PublishedApp> claim(AppId id) {
+    /// Returns the published app at an address, which may be a deleted app.
+    public Optional<PublishedApp> claim(AppId id) {
         return Optional.ofNullable(index().claims().get(id)).filter(_ -> !isOfSettings(id));
     }
 
@@ -274,30 +281,20 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
         if (!PREVIEW.matcher(key.name()).matches()) return defaultRelease(app).map(release -> localEntry(app, release));
         if (!app.owners().contains(key.owner())
                 && !parts.groups().apply(key.owner()).contains(Audience.ADMINISTRATORS))
-            return withProblem(
-                    key,
-                    Message.of(
-                            "preview.owners-only",
-                            "only the app's owners can choose a version; open the app from the portal"));
+            return withProblem(key, OWNERS_ONLY);
         return app.history()
                 .built()
                 .filter(it -> it.previewName().equals(key.name()))
                 .findFirst()
                 .flatMap(AppVersion::release)
                 .map(release -> localEntry(app, release))
-                .or(() -> withProblem(
-                        key,
-                        Message.of(
-                                "preview.not-found",
-                                "this version does not exist or was not built; see the app's page for the"
-                                        + " available versions")));
+                .or(() -> withProblem(key, NO_VERSION));
     }
 
     private Optional<Entry> outputEntry(PublishedApp app, SessionKey key) {
         return visibleOutput(app, key)
                 .map(it -> new Entry(app(app, it.release()).with(Map.of(OUTPUT_VARIABLE, ".")), Optional.empty()))
-                .or(() -> withProblem(
-                        key, Message.plain("this output is no longer available; open the report from the portal")));
+                .or(() -> withProblem(key, NO_OUTPUT));
     }
 
     /// Returns whether a session shows an output that its user may no longer open, or follows the output link of a

@@ -25,6 +25,7 @@ public record DailyCalls(long epochDay, Map<String, Long> byWriter) {
     }
 
     DailyCalls merged(DailyCalls other) {
+        if (equals(other)) return this;
         Map<String, Long> both = new HashMap<>(byWriter);
         other.byWriter.forEach((writer, calls) -> both.merge(writer, calls, Math::max));
         return new DailyCalls(epochDay, both);

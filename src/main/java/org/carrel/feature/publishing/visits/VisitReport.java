@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.carrel.cluster.History;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.HistoryQuery;
@@ -22,8 +23,9 @@ import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
 
 /// Counts an app's visits from the running sessions and the session history of all nodes. The usage ledger goes back
-/// further, but it knows an app only by its address, which another app can reuse.
-public record VisitReport(History history, CallCounter calls, InstantSource time) {
+/// further, but it knows an app only by its address, which another app can reuse. Documents have no sessions, so
+/// a [VisitCounter] supplies their visits.
+public record VisitReport(History history, CallCounter calls, VisitCounter documents, InstantSource time) {
     static final int DAYS = 30;
 
     /// The maximum number of ended sessions that one report reads. It is within the limit of [History#search].
@@ -47,9 +49,15 @@ public record VisitReport(History history, CallCounter calls, InstantSource time
         List<Session> visits = sessions.values().stream()
                 .filter(it -> isVisit(it, app) && !dayOf(it.since()).isBefore(completeFrom))
                 .toList();
-        Map<LocalDate, Long> byDay =
-                visits.stream().collect(Collectors.groupingBy(it -> dayOf(it.since()), Collectors.counting()));
+        Map<LocalDate, Long> byDay = visits.stream()
+                .collect(Collectors.groupingBy(it -> dayOf(it.since()), HashMap::new, Collectors.counting()));
         calls.save();
+        DocumentVisits read = documents.of(app.guid());
+        read.days().forEach(it -> byDay.merge(LocalDate.ofEpochDay(it.epochDay()), it.total(), Long::sum));
+        Stream<String> starters = visits.stream()
+                .map(Session::owner)
+                .filter(UserId.class::isInstance)
+                .map(user -> DocumentVisits.readerKey(app.guid(), user));
         return new PublishedVisits(
                 first.datesUntil(first.plusDays(DAYS))
                         .map(day -> new PublishedVisits.VisitDay(
@@ -57,9 +65,7 @@ public record VisitReport(History history, CallCounter calls, InstantSource time
                                 day.isBefore(completeFrom) ? null : byDay.getOrDefault(day, 0L),
                                 calls.callsOn(app.guid(), day)))
                         .toList(),
-                visits.stream()
-                        .map(Session::owner)
-                        .filter(UserId.class::isInstance)
+                Stream.concat(starters, read.readersSince(first.toEpochDay()))
                         .distinct()
                         .count(),
                 ended.unreachable().stream().map(NodeName::value).sorted().toList());

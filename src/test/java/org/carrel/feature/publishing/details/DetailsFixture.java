@@ -23,6 +23,8 @@ import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.feature.publishing.service.UploadedFiles;
 import org.carrel.feature.publishing.visits.CallCounter;
 import org.carrel.feature.publishing.visits.DailyCalls;
+import org.carrel.feature.publishing.visits.DocumentVisits;
+import org.carrel.feature.publishing.visits.VisitCounter;
 import org.carrel.feature.publishing.visits.VisitReport;
 import org.carrel.feature.publishing.visits.VisitResources;
 import org.carrel.feature.publishing.web.PublishedMapper;
@@ -50,11 +52,12 @@ public final class DetailsFixture {
         UploadedFiles files = new UploadedFiles(apps, store, ARCHIVES, new PublishPeers(() -> ContentPeers.NONE));
         CallCounter calls = new CallCounter(apps.attach(Stores.map(DailyCalls.TYPE)), time);
         ItemOptions options = new ItemOptions(apps, Stores.map(ItemOptions.TYPE));
+        VisitCounter visits = new VisitCounter(apps.attach(Stores.map(DocumentVisits.TYPE)), time);
         return Stream.of(
                         new UploadedFileResources(publishing, mapper, store, files, audit).routes(),
                         new MemoryResources(publishing, store, PublishingRules.DEFAULT, history.views()).routes(),
                         new OptionResources(new OptionEditor(publishing, apps, options)).routes(),
-                        new VisitResources(publishing, new VisitReport(history, calls, time)).routes())
+                        new VisitResources(publishing, new VisitReport(history, calls, visits, time)).routes())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -3,6 +3,7 @@ package org.carrel.feature.publishing.visits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.cluster.History;
@@ -35,6 +38,7 @@ import org.carrel.support.FakePublishing;
 import org.carrel.support.MemoryDisk;
 import org.carrel.support.MergeLaws;
 import org.carrel.support.Stores;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class VisitReportTest {
@@ -42,6 +46,13 @@ class VisitReportTest {
     private static final InstantSource TIME = () -> FakeAgent.NOW;
     private final PublishedApp app = new FakePublishing().app;
     private final FakeAgent agent = new FakeAgent(1);
+    private volatile Instant now = FakeAgent.NOW;
+
+    @AutoClose
+    private final VisitCounter documents = new VisitCounter(
+            new PublishedAppStore(Stores.map(PublishedAppStore.TYPE), Accounts.BY_NAME)
+                    .attach(Stores.map(DocumentVisits.TYPE)),
+            () -> now);
     /// Most recently ended first.
     private final List<Session> ended = new ArrayList<>();
 
@@ -76,7 +87,7 @@ class VisitReportTest {
     @Test
     void a_node_that_does_not_respond_is_named() throws Exception {
         History history = new History(agent, _ -> new FakeNode());
-        assertThat(new VisitReport(history, counter(Stores.inMemory(TIME)), TIME)
+        assertThat(new VisitReport(history, counter(Stores.inMemory(TIME)), documents, TIME)
                         .of(app)
                         .unreachable())
                 .containsExactly("n1");
@@ -107,6 +118,39 @@ class VisitReportTest {
                 (calls, by, random) -> calls.plus(random.nextInt(9), by));
     }
 
+    @Test
+    void the_requests_of_a_documents_reader_are_one_visit_each_hour() throws Exception {
+        add("ada", "default", GUID, 0);
+        now = FakeAgent.NOW.minus(VisitCounter.VISIT_LENGTH);
+        for (String reader : List.of("ada", "ben", "_anybody"))
+            for (String address : List.of("127.0.0.1", "127.0.0.1", "127.0.0.2"))
+                documents.count(GUID, Owner.parse(reader), InetAddress.ofLiteral(address));
+        now = FakeAgent.NOW;
+        documents.count(GUID, Owner.parse("ada"), InetAddress.getLoopbackAddress());
+
+        PublishedVisits visits = report(counter(Stores.inMemory(TIME)));
+
+        assertThat(visits.days().stream().mapToLong(VisitDay::visits).sum()).isEqualTo(6);
+        assertThat(visits.users()).isEqualTo(2);
+    }
+
+    @Test
+    void the_visits_of_a_document_converge_and_stay_limited() {
+        DocumentVisits month = DocumentVisits.NONE;
+        for (int day = 0; day < VisitReport.DAYS; day++) month = month.plus(day, 1, Set.of(), "n1");
+        MergeLaws.check(
+                month,
+                DocumentVisits::merged,
+                (visits, by, random) -> visits.plus(random.nextInt(60), 1, Set.of("r" + random.nextInt(9)), by));
+
+        Set<String> crowd = IntStream.rangeClosed(0, DocumentVisits.MAX_READERS)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.toSet());
+        DocumentVisits full = month.plus(99, 1, crowd, "n1");
+        assertThat(full.days()).hasSize(VisitReport.DAYS);
+        assertThat(full.lastDayByReader()).hasSize(DocumentVisits.MAX_READERS);
+    }
+
     private static CallCounter counter(ReplicatedStore store) throws IOException {
         PublishedAppStore apps = new PublishedAppStore(store.map(PublishedAppStore.TYPE), Accounts.BY_NAME);
         return new CallCounter(apps.attach(store.map(DailyCalls.TYPE)), TIME);
@@ -122,7 +166,7 @@ class VisitReportTest {
                         .toList();
             }
         };
-        return new VisitReport(new History(agent, _ -> node), calls, TIME).of(app);
+        return new VisitReport(new History(agent, _ -> node), calls, documents, TIME).of(app);
     }
 
     private void add(String owner, String name, String guid, int daysAgo) {
