@@ -128,6 +128,36 @@ need_marimo() {
     with_progress 'installing marimo from conda-forge' "$RESULTS/conda.log" micromamba install -y -q -p "$environment" "$address"
 }
 
+# Installs pins for R and Python, with the dependencies of vetiver.
+need_pins() {
+    need_conda clients/pins-r r-pins r-rsconnect r-butcher r-hardhat r-readr r-plumber r-shiny r-rmarkdown
+    need_conda clients/pins-python python=3.12 pip pins aiohttp rsconnect-python scikit-learn fastapi uvicorn \
+        nest-asyncio python-dotenv plotly pip-tools httpx setuptools-scm
+}
+
+# Installs vetiver from its source, because some mirrors of conda-forge lack these packages.
+need_vetiver() {
+    need_pins
+    for project in rstudio/bundle@v0.1.3 r-lib/cereal@v0.1.0 meztez/rapidoc@12181fe rstudio/vetiver-r@v0.2.7; do
+        need_from_github clients/pins-r "$project" R CMD INSTALL
+    done
+    need_from_github clients/pins-python rstudio/vetiver-python@v0.2.6 pip install --no-deps --no-build-isolation
+}
+
+# The variable CARREL_TEST_GITHUB can name a mirror, or a directory that has the clones as OWNER/NAME.
+need_from_github() { # $1: conda environment, $2: OWNER/NAME@REVISION; then the command that installs a directory
+    environment=$CACHE/$1 project=$2
+    shift 2
+    [ ! -f "$environment/.${project#*/}" ] || return 0
+    checkout=$(mktemp -d)
+    with_progress "downloading $project" "$RESULTS/github.log" \
+        git clone -q "${CARREL_TEST_GITHUB:-https://github.com}/${project%@*}" "$checkout"
+    git -C "$checkout" checkout -q "${project#*@}"
+    with_progress "installing $project" "$RESULTS/github.log" env "PATH=$environment/bin:$PATH" "$@" "$checkout"
+    rm -rf "$checkout"
+    touch "$environment/.${project#*/}"
+}
+
 # Puts the Pythons and the Quarto of the scenario published-kinds where Carrel looks for them, until the run ends.
 link_into_opt() {
     trap 'rm -rf /opt/python/carrel-tests /opt/python/carrel-tests-marimo /opt/quarto/carrel-tests' EXIT

@@ -295,10 +295,21 @@ scenario_publishing_clients() {
     junit PublishingClientsTest,QuartoPublishTest "clients=$CACHE/clients"
 }
 
-# Write and read pins on three nodes with R's pins package.
+# Write and read pins on three nodes with the pins packages for R and Python.
 scenario_pins() {
-    need_conda clients/pins r-pins r-rsconnect
-    junit PinsClientTest "clients=$CACHE/clients"
+    need_pins
+    junit PinsClientTest,PinsForPythonTest "clients=$CACHE/clients"
+}
+
+# On three nodes, a scheduled report writes a model that a Shiny app and a vetiver API read.
+scenario_pin_chain() {
+    need_root
+    need_vetiver
+    trap 'rm -f /opt/R/carrel-tests-pins /opt/python/carrel-tests-pins' EXIT
+    mkdir -p /opt/R /opt/python
+    ln -sfn "$CACHE/clients/pins-r" /opt/R/carrel-tests-pins
+    ln -sfn "$CACHE/clients/pins-python" /opt/python/carrel-tests-pins
+    junit PinChainTest "clients=$CACHE/clients"
 }
 
 # Read documents while two nodes are upgraded from 0.10.0, and then in Chromium.

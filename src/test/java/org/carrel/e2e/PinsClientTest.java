@@ -100,7 +100,7 @@ class PinsClientTest {
     private Rsconnect newComputer() throws Exception {
         return new Rsconnect(
                 new PublisherComputer(Files.createTempDirectory(directory, "home")),
-                PublishingClientsTest.client("pins", "Rscript"),
+                PublishingClientsTest.client("pins-r", "Rscript"),
                 directory.toUri().toString());
     }
 }

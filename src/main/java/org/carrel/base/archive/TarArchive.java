@@ -91,7 +91,8 @@ public final class TarArchive {
         List<String> parts = Stream.of(name.split("/"))
                 .filter(part -> !part.isEmpty() && !part.equals("."))
                 .toList();
-        if (name.startsWith("/") || parts.contains("..") || parts.isEmpty() && !entry.isDirectory())
+        // Python's tarfile can name the top-level directory "/", as it does for pins.
+        if (parts.isEmpty() ? !entry.isDirectory() : name.startsWith("/") || parts.contains(".."))
             throw ArchiveRefusal.invalidEntry(
                     name, "is outside the app's directory; move the file into that directory");
         if (name.length() > MAX_NAME_LENGTH || parts.size() > MAX_DEPTH || name.indexOf('\0') >= 0)

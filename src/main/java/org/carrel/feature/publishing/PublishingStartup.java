@@ -50,6 +50,7 @@ import org.carrel.feature.publishing.service.ItemOptions;
 import org.carrel.feature.publishing.service.LocalPublishService;
 import org.carrel.feature.publishing.service.ObsoleteAppSessions;
 import org.carrel.feature.publishing.service.OptionEditor;
+import org.carrel.feature.publishing.service.PinRetention;
 import org.carrel.feature.publishing.service.Pins;
 import org.carrel.feature.publishing.service.PublicApps;
 import org.carrel.feature.publishing.service.PublishPeers;
@@ -115,6 +116,7 @@ final class PublishingStartup implements Feature.Startup {
     private final CallCounter calls;
     private final VisitCounter visits;
     private final PublicApps publicApps;
+    private final PinRetention pinRetention;
     private final Pins pins;
     private final ProcessRanges processRanges;
     private final ReleaseFiles files;
@@ -142,7 +144,8 @@ final class PublishingStartup implements Feature.Startup {
         publicApps = new PublicApps(store, node.store.map(PublicApps.TYPE), rules.visitors());
         node.apps.configured.onReload(
                 () -> publicApps.setSuspended(!RevisedRules.of(node).stillAllowsVisitors()));
-        pins = new Pins(store, node.store.map(Pins.TYPE));
+        pinRetention = new PinRetention(store, node.store, options, archives);
+        pins = new Pins(store, node.store.map(Pins.TYPE), pinRetention);
         details = new AppDetailsStore(node.store.map(AppDetailsStore.TYPE), store, archives);
         uploads = new UploadedFiles(store, details, archives, others);
         calls = node.closer.add(new CallCounter(store.attach(node.store.map(DailyCalls.TYPE)), time));
@@ -263,13 +266,14 @@ final class PublishingStartup implements Feature.Startup {
         ObsoleteAppSessions obsolete = new ObsoleteAppSessions(catalog, agent, agent);
         Loop changes = node.closer.add(Loop.of("published-changes", RETRY_INTERVAL, () -> {
             obsolete.run();
+            pinRetention.tidy();
             return Trigger.after(store.tidy(cluster.isGateway()) ? CHECK_INTERVAL : RETRY_INTERVAL);
         }));
         store.onChange(changes::request);
         changes.start();
         SynchronousAppStore shared = new SynchronousAppStore(store, others);
-        Deployments deployments = node.closer.add(new Deployments(
-                new Deployments.Parts(settings.node().name(), runsSessions(), shared, archives, rules, time)));
+        Deployments deployments = node.closer.add(new Deployments(new Deployments.Parts(
+                settings.node().name(), runsSessions(), shared, pinRetention, archives, rules, time)));
         if (cluster.isGateway()) {
             publicApps.closeUnlessAllowed(node.audit);
             deployments.resume();

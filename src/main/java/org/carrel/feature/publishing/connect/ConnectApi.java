@@ -59,7 +59,8 @@ public final class ConnectApi implements Handler {
         ConnectDeployEndpoints deploys = new ConnectDeployEndpoints(publishing, pins);
         ConnectPermissionEndpoints permissions = new ConnectPermissionEndpoints(publishing);
         routes = List.of(
-                new Route("GET", "/v1/user", user),
+                Route.reading("/v1/user", user),
+                Route.reading("/v1/users", pins::users),
                 Route.reading("/v1/users/*", pins::publisher),
                 new Route(
                         "GET",
@@ -83,6 +84,7 @@ public final class ConnectApi implements Handler {
                 new Route("POST", "/v1/content/*/permissions", permissions::grant),
                 new Route("DELETE", "/v1/content/*/permissions/*", permissions::revoke),
                 Route.reading("/v1/content/*/bundles", deploys::bundles),
+                Route.reading("/v1/content/*/bundles/*", deploys::bundle),
                 new Route("POST", "/v1/content/*/bundles", deploys::upload),
                 new Route("DELETE", "/v1/content/*/bundles/*", deploys::deleteBundle),
                 new Route("POST", "/v1/content/*/deploy", deploys::deploy),

@@ -31,6 +31,13 @@ record ConnectContentEndpoints(Publishing publishing, ConnectPinAccess pins, Con
 
     Answer.Whole list(ConnectCall call) throws PublishRefusal {
         Optional<String> name = Optional.ofNullable(call.request().parameters().get("name"));
+        Optional<String> publisher = PythonPins.searchedPublisher(call);
+        if (publisher.isPresent())
+            return ok(pins.visible(call)
+                    .filter(app -> app.publisher().value().equals(publisher.get())
+                            && name.equals(Optional.of(app.names().name())))
+                    .map(app -> content(app, call.portalUrl()))
+                    .toList());
         List<PublishedApp> namedPins = pins.findableByName(call).stream()
                 .filter(pin -> name.equals(Optional.of(pin.names().name())))
                 .toList();
@@ -177,8 +184,9 @@ record ConnectContentEndpoints(Publishing publishing, ConnectPinAccess pins, Con
     }
 
     Answer.Whole delete(ConnectCall call) throws PublishRefusal, InterruptedException {
-        publishing.delete(call.requester(), call.resourceId());
-        return ok(object());
+        PublishedApp app = findApp(call);
+        publishing.delete(call.requester(), app.guid());
+        return PythonPins.deleted(call, app);
     }
 
     /// Returns the names of the app's environment variables, without their values.

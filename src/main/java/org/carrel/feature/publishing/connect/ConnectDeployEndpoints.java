@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.BodyTooLargeException;
 import org.carrel.feature.publishing.model.AppVersion;
@@ -22,13 +23,31 @@ import org.carrel.feature.publishing.service.Publishing;
 record ConnectDeployEndpoints(Publishing publishing, ConnectPinAccess pins) {
     Answer.Whole bundles(ConnectCall call) throws PublishRefusal {
         PublishedApp app = pins.find(call);
+        return ok(PythonPins.listedVersions(call, app).stream()
+                .filter(visibleTo(call, app))
+                .map(version -> ConnectResponses.bundle(app, version))
+                .toList());
+    }
+
+    Answer.Whole bundle(ConnectCall call) throws PublishRefusal {
+        PublishedApp app = pins.find(call);
+        return ok(ConnectResponses.bundle(
+                app,
+                app.history()
+                        .version(bundleId(call))
+                        .filter(visibleTo(call, app))
+                        .orElseThrow(() -> new PublishRefusal(404, "app version not found"))));
+    }
+
+    private static int bundleId(ConnectCall call) throws PublishRefusal {
+        return ConnectCall.number("bundle_id", call.path().group(2)).orElseThrow();
+    }
+
+    private Predicate<AppVersion> visibleTo(ConnectCall call, PublishedApp app) {
         boolean manages = pins.publishes(call)
                 && publishing.managed(call.principal()).stream()
                         .anyMatch(it -> it.guid().equals(app.guid()));
-        return ok(app.history().versions().stream()
-                .filter(version -> manages || app.audienceMayRead(version))
-                .map(version -> ConnectResponses.bundle(app, version))
-                .toList());
+        return version -> manages || app.audienceMayRead(version);
     }
 
     Answer.Whole upload(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {
@@ -38,9 +57,12 @@ record ConnectDeployEndpoints(Publishing publishing, ConnectPinAccess pins) {
     }
 
     Answer.Whole deleteBundle(ConnectCall call) throws PublishRefusal, InterruptedException {
-        int version = ConnectCall.number("bundle_id", call.path().group(2)).orElseThrow();
-        publishing.deletePinVersion(call.requester(), call.resourceId(), version);
-        return ok(object());
+        int version = bundleId(call);
+        PublishedApp app = publishing.find(call.principal(), call.resourceId());
+        if (app.isPin() && app.history().live().equals(app.history().version(version)))
+            return PythonPins.liveVersionRefusal(call);
+        publishing.deletePinVersion(call.requester(), app.guid(), version);
+        return PythonPins.deleted(call, app);
     }
 
     Answer.Whole uploadToApplication(ConnectCall call) throws PublishRefusal, IOException, InterruptedException {

@@ -1,22 +1,26 @@
 package org.carrel.feature.publishing.connect;
 
-import java.util.ArrayList;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.Credential;
 import org.carrel.domain.access.Requester;
 import org.carrel.domain.user.Owner;
+import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
 
-/// Decides what the read-only endpoints show. R's `pins` package calls them for users who may only read a pin, and
+/// Decides what the read-only endpoints show. The `pins` packages call them for users who may only read a pin, and
 /// publishing clients call them for an app's owners. Source: `R/board_connect.R` in pins 1.4.
 record ConnectPinAccess(Publishing publishing) {
     /// `pins` sends the default `User-Agent` of httr. Publishing clients send their own names.
@@ -54,11 +58,37 @@ record ConnectPinAccess(Publishing publishing) {
     /// Returns the publisher of an item that the caller can see. The response does not reveal which other users exist.
     Answer.Whole publisher(ConnectCall call) throws PublishRefusal {
         String name = call.resourceId();
-        List<PublishedApp> visible = new ArrayList<>(publishing.readablePins(call.principal()));
-        if (publishes(call)) visible.addAll(publishing.managed(call.principal()));
-        if (visible.stream().noneMatch(app -> app.publisher().value().equals(name)))
+        if (visible(call).noneMatch(app -> app.publisher().value().equals(name)))
             throw new PublishRefusal(404, "user not found");
-        return ConnectResponses.ok(ConnectResponses.object().put("guid", name).put("username", name));
+        return ConnectResponses.ok(user(name));
+    }
+
+    /// Searches among the caller and the publishers of the items that the caller can see. All are on the first page.
+    Answer.Whole users(ConnectCall call) throws PublishRefusal {
+        String prefix = call.request().parameters().getOrDefault("prefix", "");
+        int page = call.number("page_number", 1);
+        List<ObjectNode> users = Stream.concat(
+                        Stream.of(call.principal().person()), visible(call).map(PublishedApp::publisher))
+                .map(UserId::value)
+                .filter(name -> name.startsWith(prefix))
+                .distinct()
+                .sorted()
+                .map(ConnectPinAccess::user)
+                .toList();
+        return ConnectResponses.ok(
+                Map.of("results", page == 1 ? users : List.of(), "current_page", page, "total", users.size()));
+    }
+
+    private static ObjectNode user(String name) {
+        return ConnectResponses.object().put("guid", name).put("username", name);
+    }
+
+    /// Returns the pins that the caller may read, and the apps that the caller manages.
+    Stream<PublishedApp> visible(ConnectCall call) {
+        Map<String, PublishedApp> byGuid = new LinkedHashMap<>();
+        publishing.readablePins(call.principal()).forEach(pin -> byGuid.put(pin.guid(), pin));
+        if (publishes(call)) publishing.managed(call.principal()).forEach(app -> byGuid.put(app.guid(), app));
+        return byGuid.values().stream();
     }
 
     /// Rejects a write by an owner who has never deployed the pin. `pins` writes to any pin that has the requested

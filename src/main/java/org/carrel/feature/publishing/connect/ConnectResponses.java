@@ -35,6 +35,10 @@ final class ConnectResponses {
             case 409 -> 26;
             default -> 1;
         };
+        return error(status, code, message);
+    }
+
+    static Answer.Whole error(int status, int code, String message) {
         return ApiCall.json(status, object().put("code", code).put("error", message));
     }
 
@@ -54,6 +58,7 @@ final class ConnectResponses {
     static ObjectNode application(PublishedApp app, String portal) {
         return common(app, portal)
                 .put("id", app.id())
+                .put("bundle_id", app.history().live().map(AppVersion::id).orElse(null))
                 .put("owner_username", app.publisher().value())
                 .put("build_status", app.history().live().isPresent() ? BUILT : NEVER_BUILT)
                 .put("url", contentUrl(app, portal));

@@ -2,12 +2,13 @@ package org.carrel.feature.publishing.model;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import org.carrel.domain.Digest;
 import org.carrel.domain.user.UserId;
 
 /// An uploaded version of a published app.
-/// @param id the bundle ID that clients use. It is random, because several gateways can accept uploads concurrently
+/// @param id the bundle ID that clients use. See [VersionIds]
 /// @param number the version number that users see, starting at 1
 /// @param bundle the digest of the uploaded archive
 /// @param release the build result, once the version has been built and has started successfully
@@ -23,6 +24,10 @@ public record AppVersion(
 
     /// The name prefix of sessions that preview a specific version instead of the live version.
     public static final String PREVIEW_PREFIX = "version-";
+
+    static final Comparator<AppVersion> NEWEST_FIRST = Comparator.comparingInt(AppVersion::number)
+            .thenComparingInt(AppVersion::id)
+            .reversed();
 
     /// Returns the name of the session in which owners preview this version.
     public String previewName() {

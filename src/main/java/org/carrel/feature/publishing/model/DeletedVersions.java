@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /// them, because merging would restore them.
 /// @param versions newest first
 public record DeletedVersions(List<Version> versions) {
-    /// Much more than the number of versions that an app's record keeps.
-    private static final int MAX_VERSIONS = 100;
+    /// Much more than the number of versions that a pin keeps.
+    private static final int MAX_VERSIONS = 2 * KeptVersions.MAX_VERSIONS;
 
     /// The fields of [AppVersion] that order and identify it.
     public record Version(int number, int id) {}

@@ -27,6 +27,10 @@ public record Deployment(
         Optional<NodeName> builder,
         Outcome outcome) {
 
+    static final Comparator<Deployment> NEWEST_FIRST = Comparator.comparingLong(Deployment::sequence)
+            .thenComparing(Deployment::id)
+            .reversed();
+
     /// The state of a deployment. If two nodes recorded different states, the constant that is declared later wins.
     public enum State {
         RUNNING,

@@ -22,7 +22,7 @@ public sealed interface Option {
             "the number of versions to keep, besides those in use (default: 10)",
             PublishedApp::isPin,
             2,
-            100);
+            KeptVersions.MAX_VERSIONS);
 
     List<Option> ALL = List.of(ORIGINS, RATE_LIMIT, VISITOR_KEY, KEYLESS, WRITERS, KEPT_VERSIONS);
 

@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.model;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.access.AccessPolicy;
@@ -40,6 +41,14 @@ public record PublishedApp(
 
     public PublishedApp withVisitors(Optional<Visitors> limit) {
         return with(history, limit);
+    }
+
+    /// Returns the app with further versions, which its record may no longer have.
+    public PublishedApp withKept(List<KeptVersion> kept) {
+        if (deleted || kept.isEmpty()) return this;
+        return with(history.union(new VersionHistory(
+                kept.stream().map(KeptVersion::version).toList(),
+                kept.stream().map(KeptVersion::activation).toList())));
     }
 
     PublishedApp with(VersionHistory next) {

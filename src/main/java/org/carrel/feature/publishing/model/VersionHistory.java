@@ -2,7 +2,6 @@ package org.carrel.feature.publishing.model;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +53,13 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
 
     /// Returns whether one of the stored deployments made the version live.
     public boolean wasActivated(AppVersion version) {
-        return deployments.stream().anyMatch(it -> it.version() == version.id() && it.activates() && it.succeeded());
+        return activation(version).isPresent();
+    }
+
+    Optional<Deployment> activation(AppVersion version) {
+        return deployments.stream()
+                .filter(it -> it.version() == version.id() && it.activates() && it.succeeded())
+                .findFirst();
     }
 
     public int nextNumber() {
@@ -91,23 +96,24 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
     }
 
     public VersionHistory merged(VersionHistory other) {
+        VersionHistory all = union(other);
+        return pruned(all.versions, all.deployments);
+    }
+
+    VersionHistory union(VersionHistory other) {
         List<Deployment> done = Stream.concat(deployments.stream(), other.deployments.stream())
                 .collect(Collectors.toMap(Deployment::id, it -> it, Deployment::merged))
                 .values()
                 .stream()
-                .sorted(Comparator.comparingLong(Deployment::sequence)
-                        .thenComparing(Deployment::id)
-                        .reversed())
+                .sorted(Deployment.NEWEST_FIRST)
                 .toList();
         List<AppVersion> all = Stream.concat(versions.stream(), other.versions.stream())
                 .collect(Collectors.toMap(AppVersion::id, it -> it, AppVersion::merged))
                 .values()
                 .stream()
-                .sorted(Comparator.comparingInt(AppVersion::number)
-                        .thenComparingInt(AppVersion::id)
-                        .reversed())
+                .sorted(AppVersion.NEWEST_FIRST)
                 .toList();
-        return pruned(all, done);
+        return new VersionHistory(all, done);
     }
 
     /// Makes the version numbers unique. Duplicates arise when two gateways accept uploads concurrently.

@@ -50,6 +50,7 @@ public final class Deployments implements AutoCloseable {
             NodeName me,
             boolean builds,
             SynchronousAppStore shared,
+            PinRetention pins,
             SharedContent archives,
             PublishingRules rules,
             InstantSource time) {}
@@ -73,7 +74,9 @@ public final class Deployments implements AutoCloseable {
         Deployment deployment = version.release().isPresent()
                 ? factory.apply(Optional.empty(), outcome(Deployment.State.SUCCEEDED, ""))
                 : requestBuild(app, factory);
-        parts.shared().change(app, known -> known.with(known.history().with(deployment)));
+        // An old version of a pin may be stored only outside the app's record.
+        VersionHistory added = new VersionHistory(List.of(version), List.of(deployment));
+        parts.shared().change(app, known -> known.with(known.history().merged(added)));
         if (deployment.runs()) follow(app, deployment);
         return deployment;
     }
@@ -183,11 +186,13 @@ public final class Deployments implements AutoCloseable {
     private void recordOutcome(
             PublishedApp app, Deployment deployment, Deployment.Outcome outcome, Optional<Release> release)
             throws PublishRefusal, InterruptedException {
+        parts.pins().update(app.guid());
         parts.shared().change(app, known -> {
             VersionHistory history = known.history();
             Optional<Deployment> running = history.deployment(deployment.id()).filter(Deployment::runs);
             return running.isPresent() ? known.with(history.ended(deployment, outcome, release)) : known;
         });
+        parts.pins().update(app.guid());
     }
 
     private static Deployment.Outcome outcome(Deployment.State state, String error) {

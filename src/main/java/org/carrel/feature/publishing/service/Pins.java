@@ -11,7 +11,7 @@ import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.DeletedVersions;
 import org.carrel.feature.publishing.model.PublishedApp;
 
-/// The operations that only pins have. A pin is static content that R's `pins` package uses to store data.
+/// The operations that only pins have. A pin is static content that the `pins` packages use to store data.
 public final class Pins {
     public static final RecordType<DeletedVersions> TYPE = RecordType.of(
                     "deleted-pin-versions",
@@ -23,7 +23,10 @@ public final class Pins {
     private final PublishedAppStore store;
     private final PerAppRecords<DeletedVersions> deleted;
 
-    public Pins(PublishedAppStore store, ReplicatedMap<DeletedVersions> map) {
+    private final PinRetention retention;
+
+    public Pins(PublishedAppStore store, ReplicatedMap<DeletedVersions> map, PinRetention retention) {
+        this.retention = retention;
         this.store = store;
         deleted = store.attach(map, (app, versions) -> versions.removeFrom(app));
     }
@@ -41,6 +44,7 @@ public final class Pins {
         if (!app.isPin() || app.history().live().equals(Optional.of(version)))
             throw PublishRefusal.badRequest("only versions of a pin that are not live can be deleted");
         deleted.enforce(app.guid(), _ -> DeletedVersions.of(version));
+        retention.release(app, version);
         return version;
     }
 }

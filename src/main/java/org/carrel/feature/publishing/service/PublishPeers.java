@@ -3,6 +3,7 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.OtherNode;
@@ -24,6 +25,16 @@ public record PublishPeers(Supplier<ContentPeers> peers) {
     /// Returns the other nodes that are not marked as unreachable, in random order.
     List<OtherNode> reachableNodes() {
         return peers.get().reachable();
+    }
+
+    /// Returns this node's position among all nodes, ordered by name.
+    int position() {
+        View view = view();
+        String name =
+                view.nodes().stream().map(it -> it.name().value()).findFirst().orElse("");
+        return (int) Stream.concat(view.others().keySet().stream(), view.absent().stream())
+                .filter(it -> it.value().compareTo(name) < 0)
+                .count();
     }
 
     /// Returns whether this node has an engine.

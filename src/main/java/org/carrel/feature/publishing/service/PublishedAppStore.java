@@ -96,6 +96,11 @@ public final class PublishedAppStore implements AlertSource {
         return perApp;
     }
 
+    /// Changes how apps appear, after the earlier adjustments. Call [#signalChange] when the result changes.
+    void adjust(UnaryOperator<PublishedApp> adjustment) {
+        adjustments.add(adjustment);
+    }
+
     /// @param listener runs for every app now, and after every change. It must be quick
     public void subscribe(Runnable listener) {
         records.subscribe((_, _) -> listener.run());

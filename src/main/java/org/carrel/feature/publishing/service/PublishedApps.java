@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -42,6 +43,7 @@ import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Requirements;
 import org.carrel.feature.publishing.model.VersionHistory;
+import org.carrel.feature.publishing.model.VersionIds;
 import org.carrel.session.Sessions;
 
 /// Implements the operations on published apps and checks their permissions. Owners may do everything, as long as they
@@ -331,17 +333,19 @@ public record PublishedApps(
         PublishedApp found = findOwned(actor, app);
         ArchiveStore.Stored<Requirements> stored =
                 BundleArchive.store(archives, bundle, maxBundleBytes(), this::inspect);
-        int id = newId();
+        AtomicInteger id = new AtomicInteger();
+        int node = shared.others().position();
         UserId user = actor.who().person();
         AccountId uploader = store().accounts().idOf(user);
         PublishedApp changed = shared.change(found, known -> {
             int number = known.history().nextNumber();
+            id.set(VersionIds.next(known.history(), now(), node, RANDOM));
             AppVersion added = new AppVersion(
-                    id, number, user, now(), stored.digest(), stored.bytes(), stored.checked(), Optional.empty());
+                    id.get(), number, user, now(), stored.digest(), stored.bytes(), stored.checked(), Optional.empty());
             return known.withUploaders(Set.of(uploader)).with(known.history().with(added));
         });
         AppVersion version =
-                changed.history().version(id).orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
+                changed.history().version(id.get()).orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
         auditChange(actor, changed, "uploaded", version.number());
         return version;
     }

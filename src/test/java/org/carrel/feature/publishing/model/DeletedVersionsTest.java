@@ -11,7 +11,7 @@ class DeletedVersionsTest {
         MergeLaws.check(
                 new DeletedVersions(List.of()),
                 DeletedVersions::merged,
-                (known, _, random) -> known.merged(new DeletedVersions(random.ints(20, 0, 1000)
+                (known, _, random) -> known.merged(new DeletedVersions(random.ints(30, 0, 1000)
                         .mapToObj(id -> new DeletedVersions.Version(id / 2, id))
                         .toList())));
     }

@@ -248,6 +248,36 @@ class PinsTest {
                 .doesNotContain(guid);
     }
 
+    @Test
+    void the_highest_id_that_python_sees_is_always_the_live_version() throws Exception {
+        userAgent = "python-requests/2.32.5";
+        List<Integer> ids =
+                List.of(publish(PIN, "one"), publish(PIN, "two"), publish(PIN, "three"), deploy(PIN, "draft", false));
+        assertThat(ids).isSorted();
+        publishing.deploy(OWNER, guid, OptionalInt.of(ids.get(1)), true);
+        assertThat(get(ADA, content + "/bundles"))
+                .contains("" + ids.get(0), "" + ids.get(1))
+                .doesNotContain("" + ids.get(2), "" + ids.get(3));
+        assertThat(get(READER, content + "/bundles/" + ids.get(2))).startsWith("200");
+        assertThat(get(READER, content + "/bundles/" + ids.get(3))).startsWith("404");
+        assertThat(send(ADA, TestRequest.delete(content + "/bundles/" + ids.get(0))))
+                .isEqualTo("200 ");
+    }
+
+    @Test
+    void python_finds_only_the_users_and_pins_that_the_caller_can_see() throws Exception {
+        userAgent = "python-requests/2.32.5";
+        String search = "/__api__/v1/content?name=cars&owner_guid=";
+        assertThat(get(ADA, search + "ada")).contains(guid);
+        publish(PIN, "one");
+        assertThat(get(READER, search + "ada")).contains(guid);
+        assertThat(get(COLLEAGUE, search + "ida")).startsWith("200").doesNotContain(guid);
+        assertThat(get(OUTSIDER, search + "ada")).startsWith("200").doesNotContain(guid);
+        assertThat(get(READER, "/__api__/v1/users?prefix=a")).contains("ada").doesNotContain("ben");
+        assertThat(get(READER, "/__api__/v1/users?page_number=2")).doesNotContain("ada");
+        assertThat(get(OUTSIDER, "/__api__/v1/users")).contains("eva").doesNotContain("ada");
+    }
+
     private int publish(Map<String, String> runtime, String data) throws Exception {
         return deploy(runtime, data, true);
     }

@@ -174,6 +174,7 @@ final class PublishingFixture implements AutoCloseable {
         final SharedContent archives;
         final AppDetailsStore details;
         final UploadedFiles uploads;
+        final PinRetention pinRetention;
         final ReleaseFiles files;
         final PublishedCatalog catalog;
         final LocalPublishService service;
@@ -228,14 +229,16 @@ final class PublishingFixture implements AutoCloseable {
             });
             appStore.onChange(changes::request);
             SynchronousAppStore shared = new SynchronousAppStore(appStore, others);
-            deployments = new Deployments(new Deployments.Parts(name, true, shared, archives, rules, clock));
+            pinRetention = new PinRetention(appStore, store, options, archives);
+            deployments =
+                    new Deployments(new Deployments.Parts(name, true, shared, pinRetention, archives, rules, clock));
             PublicApps publicApps = new PublicApps(appStore, store.map(PublicApps.TYPE), visitors);
             publicApps.closeUnlessAllowed(audit::add);
             publishing = replicating(new PublishedApps(
                     shared,
                     catalog,
                     publicApps,
-                    new Pins(appStore, store.map(Pins.TYPE)),
+                    new Pins(appStore, store.map(Pins.TYPE), pinRetention),
                     archives,
                     this,
                     deployments,

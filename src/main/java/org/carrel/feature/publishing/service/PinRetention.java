@@ -1,0 +1,81 @@
+package org.carrel.feature.publishing.service;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.carrel.cluster.content.SharedContent;
+import org.carrel.cluster.store.NodeGroup;
+import org.carrel.cluster.store.RecordType;
+import org.carrel.cluster.store.ReplicatedStore;
+import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.KeptVersions;
+import org.carrel.feature.publishing.model.Option;
+import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.VersionHistory;
+
+/// Decides which versions of pins are kept: the newest ones, and those that published items need (ADR 115).
+public final class PinRetention {
+    private static final RecordType<KeptVersions> TYPE = RecordType.of(
+                    "kept-pin-versions", KeptVersions.class, KeptVersions::merged, PublishedAppStore.MAX_RECORDS)
+            .readBy(NodeGroup.ALL_NODES);
+    /// The clients also read this file to search for pins and before they write.
+    private static final String METADATA = "/data.txt";
+
+    private final PublishedAppStore store;
+    private final ItemOptions options;
+    private final PerAppRecords<KeptVersions> newest;
+    private final PinUses uses;
+    private final NamedVersions named;
+
+    public PinRetention(PublishedAppStore store, ReplicatedStore records, ItemOptions options, SharedContent archives)
+            throws IOException {
+        this.store = store;
+        this.options = options;
+        newest = store.attach(records.map(TYPE), (app, kept) -> kept.applyTo(app));
+        uses = new PinUses(store, records.map(PinUses.TYPE));
+        named = new NamedVersions(archives);
+    }
+
+    /// Notes that a version of an item reads a file. Files that do not belong to a pin are ignored.
+    public void recordRead(String item, int itemVersion, PublishedApp pin, AppVersion version, String path) {
+        uses.keep(pin, version, item, itemVersion, path.equals(METADATA) ? "metadata" : "data");
+    }
+
+    /// Copies the versions to keep out of the pin's record. Call this method before and after a deployment ends.
+    void update(String guid) throws PublishRefusal, InterruptedException {
+        Optional<PublishedApp> pin = store.find(guid).filter(PublishedApp::isPin);
+        if (pin.isEmpty()) return;
+        keepNamedVersions(pin.get());
+        OptionalInt chosen = options.number(guid, Option.KEPT_VERSIONS);
+        if (chosen.isPresent() || newest.get(guid).isPresent())
+            newest.enforce(
+                    guid,
+                    known -> known.orElse(KeptVersions.NONE)
+                            .keeping(
+                                    chosen.orElse(VersionHistory.VERSIONS_KEPT),
+                                    pin.get().history()));
+    }
+
+    /// Reads do not show every need: an item with a user's key reads as that user, and an item may need two versions.
+    private void keepNamedVersions(PublishedApp pin) throws InterruptedException {
+        Set<String> readers = uses.itemsThatUse(pin);
+        for (PublishedApp item : store.all()) {
+            if (!readers.contains(item.guid()) && !item.variables().values().containsKey("CONNECT_API_KEY")) continue;
+            for (AppVersion code : item.history().built().toList())
+                for (int id : named.in(code.bundle()))
+                    pin.history()
+                            .version(id)
+                            .ifPresent(it -> uses.keep(pin, it, item.guid(), code.id(), "named-" + id));
+        }
+    }
+
+    void release(PublishedApp pin, AppVersion deleted) {
+        uses.release(pin, deleted);
+    }
+
+    /// Call this method on every node after an app has changed.
+    public void tidy() {
+        uses.tidy();
+    }
+}
