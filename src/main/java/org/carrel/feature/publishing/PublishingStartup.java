@@ -145,7 +145,7 @@ final class PublishingStartup implements Feature.Startup {
         node.apps.configured.onReload(
                 () -> publicApps.setSuspended(!RevisedRules.of(node).stillAllowsVisitors()));
         pinRetention = new PinRetention(store, node.store, options, archives);
-        pins = new Pins(store, node.store.map(Pins.TYPE), pinRetention);
+        pins = new Pins(store, node.store.map(Pins.TYPE), pinRetention, options);
         details = new AppDetailsStore(node.store.map(AppDetailsStore.TYPE), store, archives);
         uploads = new UploadedFiles(store, details, archives, others);
         calls = node.closer.add(new CallCounter(store.attach(node.store.map(DailyCalls.TYPE)), time));
@@ -242,7 +242,7 @@ final class PublishingStartup implements Feature.Startup {
     }
 
     private void serveContent(WebServices web, Publishing publishing, ApiProcesses processes) {
-        ContentAccess access = new ContentAccess(store, node.users.statuses, app -> calls.count(app.guid()));
+        ContentAccess access = new ContentAccess(store, pins, node.users.statuses, app -> calls.count(app.guid()));
         node.extensions.provide(
                 Documents.class,
                 new DocumentDirectory(new DocumentDirectory.Parts(

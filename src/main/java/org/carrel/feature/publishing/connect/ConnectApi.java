@@ -59,7 +59,7 @@ public final class ConnectApi implements Handler {
         ConnectDeployEndpoints deploys = new ConnectDeployEndpoints(publishing, pins);
         ConnectPermissionEndpoints permissions = new ConnectPermissionEndpoints(publishing);
         routes = List.of(
-                Route.reading("/v1/user", user),
+                new Route("GET", "/v1/user", user),
                 Route.reading("/v1/users", pins::users),
                 Route.reading("/v1/users/*", pins::publisher),
                 new Route(

@@ -68,7 +68,8 @@ record ConnectPinAccess(Publishing publishing) {
         String prefix = call.request().parameters().getOrDefault("prefix", "");
         int page = call.number("page_number", 1);
         List<ObjectNode> users = Stream.concat(
-                        Stream.of(call.principal().person()), visible(call).map(PublishedApp::publisher))
+                        Stream.of(publishing.nameOf(call.principal())),
+                        visible(call).map(PublishedApp::publisher))
                 .map(UserId::value)
                 .filter(name -> name.startsWith(prefix))
                 .distinct()

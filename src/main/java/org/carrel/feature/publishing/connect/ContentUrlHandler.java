@@ -104,7 +104,8 @@ public final class ContentUrlHandler implements Handler {
 
     private Answer answerProgram(Request request, ContentPath path)
             throws PublishRefusal, IOException, InterruptedException {
-        Optional<ContentAccess.Item> open = findPublicFiles(path.name());
+        Optional<ContentAccess.Item> open =
+                findPublicFiles(path.name()).filter(it -> !it.app().isPin() || selectsLive(path, it.app()));
         if (open.isPresent() && !path.preview() && !ConnectAuthenticator.hasCredentials(request)) {
             String guid = open.get().app().guid();
             return file(
@@ -123,10 +124,19 @@ public final class ContentUrlHandler implements Handler {
         PublishedApp app = item.get().app();
         AppVersion version = builtVersion(app, path);
         if (!version.release().orElseThrow().isStatic()) return status(app, request, path);
+        access.recordRead(caller, item.get(), version, path.rest());
         BooleanSupplier isAllowed = () ->
                 access.find(app.guid()).filter(it -> access.admits(caller, it)).isPresent();
         return file(item.get(), path, Answer.File.Use.WITH_KEY, isAllowed)
                 .with("Cross-Origin-Resource-Policy", "same-origin");
+    }
+
+    /// Earlier versions of a pin may date from when the pin was private.
+    private static boolean selectsLive(ContentPath path, PublishedApp app) {
+        return path.version().isEmpty()
+                || app.history()
+                        .version(path.version().getAsInt())
+                        .equals(app.history().live());
     }
 
     private Optional<ContentAccess.Item> findPublicFiles(String name) {

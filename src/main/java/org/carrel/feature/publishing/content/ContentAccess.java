@@ -14,11 +14,13 @@ import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
+import org.carrel.feature.publishing.service.Pins;
 import org.carrel.feature.publishing.service.PublishedAppStore;
 
-/// Finds the item at a stable address and checks who may call it. No method blocks.
+/// Finds the item at a stable address and checks who may call it. Only [#recordRead] blocks.
 public final class ContentAccess {
     private final PublishedAppStore store;
+    private final Pins pins;
     private final UserStatus.Lookup users;
 
     private final Consumer<PublishedApp> onCall;
@@ -43,9 +45,10 @@ public final class ContentAccess {
     private record Index(Map<String, PublishedApp> source, Map<String, Item> byName) {}
 
     /// @param onCall is notified of each admitted call, and must not block
-    public ContentAccess(PublishedAppStore store, UserStatus.Lookup users, Consumer<PublishedApp> onCall) {
+    public ContentAccess(PublishedAppStore store, Pins pins, UserStatus.Lookup users, Consumer<PublishedApp> onCall) {
 
         this.store = store;
+        this.pins = pins;
         this.users = users;
 
         this.onCall = onCall;
@@ -78,11 +81,15 @@ public final class ContentAccess {
 
     /// Returns whether the item's files are closed to anonymous requests.
     public boolean needsKey(Item item) {
-        return !admits(Known.ANYBODY.principal(), item) || item.app().isPin();
+        return !admits(Known.ANYBODY.principal(), item) || pins.needsKey(item.app());
     }
 
     public void recordCall(Item item) {
         onCall.accept(item.app());
+    }
+
+    public void recordRead(Principal caller, Item item, AppVersion version, String path) {
+        pins.recordRead(caller, item.app(), version, path);
     }
 
     long version() {

@@ -38,7 +38,7 @@ public final class PinRetention {
     }
 
     /// Notes that a version of an item reads a file. Files that do not belong to a pin are ignored.
-    public void recordRead(String item, int itemVersion, PublishedApp pin, AppVersion version, String path) {
+    void recordRead(String item, int itemVersion, PublishedApp pin, AppVersion version, String path) {
         uses.keep(pin, version, item, itemVersion, path.equals(METADATA) ? "metadata" : "data");
     }
 

@@ -9,6 +9,7 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.DeletedVersions;
+import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.PublishedApp;
 
 /// The operations that only pins have. A pin is static content that the `pins` packages use to store data.
@@ -24,8 +25,11 @@ public final class Pins {
     private final PerAppRecords<DeletedVersions> deleted;
 
     private final PinRetention retention;
+    private final ItemOptions options;
 
-    public Pins(PublishedAppStore store, ReplicatedMap<DeletedVersions> map, PinRetention retention) {
+    public Pins(
+            PublishedAppStore store, ReplicatedMap<DeletedVersions> map, PinRetention retention, ItemOptions options) {
+        this.options = options;
         this.retention = retention;
         this.store = store;
         deleted = store.attach(map, (app, versions) -> versions.removeFrom(app));
@@ -36,6 +40,23 @@ public final class Pins {
         return store.all().stream()
                 .filter(app -> app.isPin() && AccessPolicy.mayReadContent(who, app.audience(false)))
                 .toList();
+    }
+
+    /// Returns whether the app is a pin that needs a key even if it is public.
+    public boolean needsKey(PublishedApp app) {
+        return app.isPin() && !options.isOn(app.guid(), Option.KEYLESS);
+    }
+
+    /// The option must not come back into force when a client makes the pin public again.
+    void closeToVisitors(PublishedApp app) throws PublishRefusal {
+        if (options.isOn(app.guid(), Option.KEYLESS)) options.set(app.guid(), Option.KEYLESS, false);
+    }
+
+    /// Keeps the version if the app is a pin and the caller is a published item. This may wait for the disk.
+    public void recordRead(Principal caller, PublishedApp app, AppVersion version, String path) {
+        caller.callingItem()
+                .ifPresent(item ->
+                        retention.recordRead(item, caller.callingVersion().orElseThrow(), app, version, path));
     }
 
     AppVersion deleteVersion(PublishedApp app, int id) throws PublishRefusal, InterruptedException {

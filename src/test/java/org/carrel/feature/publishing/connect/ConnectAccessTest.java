@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 class ConnectAccessTest {
     private static final Pattern DENIAL = Pattern.compile("^401 |does not have the `(publish|content)` scope");
     private static final Set<String> FOR_READERS = Set.of(
+            "GET /__api__/v1/users",
+            "GET /__api__/v1/content/1/bundles/1",
             "GET /__api__/users/current",
             "GET /__api__/v1/users/1",
             "GET /__api__/applications",

@@ -59,7 +59,7 @@ class ConnectApiTest {
     void open(@TempDir Path directory) throws Exception {
         lab = new PublishingFixture(directory, 1, false);
         api = new ConnectApi(lab.node(1).publishing, ScalingFixture.ranges(), _ -> claim, lab.clock);
-        access = new ContentAccess(lab.node(1).appStore, UserStatuses.NONE, _ -> {});
+        access = new ContentAccess(lab.node(1).appStore, lab.node(1).pins, UserStatuses.NONE, _ -> {});
         contentUrls = new ContentUrlHandler(
                 lab.node(1).publishing,
                 _ -> claim,

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.KeptVersions;
@@ -117,7 +118,7 @@ class PinRetentionTest {
     }
 
     private void read(AppVersion reader, AppVersion version, String path) {
-        lab.node(2).pinRetention.recordRead(api, reader.id(), seen(), version, path);
+        lab.node(2).pins.recordRead(Principal.ofItem(api, reader.id()), seen(), version, path);
     }
 
     private PublishedApp seen() {

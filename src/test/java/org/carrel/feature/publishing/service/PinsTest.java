@@ -33,6 +33,7 @@ import org.carrel.feature.publishing.content.ContentAccess;
 import org.carrel.feature.publishing.content.DocumentFiles;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
@@ -79,7 +80,7 @@ class PinsTest {
                 node.publishing,
                 _ -> new Claim.Unknown(),
                 lab.clock,
-                new ContentAccess(node.appStore, UserStatuses.NONE, _ -> {}),
+                new ContentAccess(node.appStore, node.pins, UserStatuses.NONE, _ -> {}),
                 new DocumentFiles(
                         node.service.installer(),
                         new OutputFiles(new OutputFiles.Parts(
@@ -276,6 +277,24 @@ class PinsTest {
         assertThat(get(READER, "/__api__/v1/users?prefix=a")).contains("ada").doesNotContain("ben");
         assertThat(get(READER, "/__api__/v1/users?page_number=2")).doesNotContain("ada");
         assertThat(get(OUTSIDER, "/__api__/v1/users")).contains("eva").doesNotContain("ada");
+    }
+
+    @Test
+    void a_keyless_pin_serves_only_its_live_version_and_only_until_it_is_closed() throws Exception {
+        int first = publish(PIN, "one");
+        lab.node(1).options.set(guid, Option.KEYLESS, true);
+        publish(PIN, "two");
+        assertThat(isServedWithoutKey("data.txt")).isFalse();
+        publishing.setPublic(OWNER, guid, true);
+        assertThat(isServedWithoutKey("data.txt")).isTrue();
+        assertThat(isServedWithoutKey("_rev" + first + "/data.txt")).isFalse();
+        publishing.setPublic(OWNER, guid, false);
+        publishing.setPublic(OWNER, guid, true);
+        assertThat(isServedWithoutKey("data.txt")).isFalse();
+    }
+
+    private boolean isServedWithoutKey(String path) throws Exception {
+        return gateway.answer(TestRequest.get(files + path)) instanceof Answer.File;
     }
 
     private int publish(Map<String, String> runtime, String data) throws Exception {

@@ -175,6 +175,7 @@ final class PublishingFixture implements AutoCloseable {
         final AppDetailsStore details;
         final UploadedFiles uploads;
         final PinRetention pinRetention;
+        final Pins pins;
         final ReleaseFiles files;
         final PublishedCatalog catalog;
         final LocalPublishService service;
@@ -230,6 +231,7 @@ final class PublishingFixture implements AutoCloseable {
             appStore.onChange(changes::request);
             SynchronousAppStore shared = new SynchronousAppStore(appStore, others);
             pinRetention = new PinRetention(appStore, store, options, archives);
+            pins = new Pins(appStore, store.map(Pins.TYPE), pinRetention, options);
             deployments =
                     new Deployments(new Deployments.Parts(name, true, shared, pinRetention, archives, rules, clock));
             PublicApps publicApps = new PublicApps(appStore, store.map(PublicApps.TYPE), visitors);
@@ -238,7 +240,7 @@ final class PublishingFixture implements AutoCloseable {
                     shared,
                     catalog,
                     publicApps,
-                    new Pins(appStore, store.map(Pins.TYPE), pinRetention),
+                    pins,
                     archives,
                     this,
                     deployments,
