@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.carrel.base.http.Answer;
 import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -40,9 +41,12 @@ public record OptionResources(OptionEditor editor) {
         PublishedOptionRequest request = call.body(PublishedOptionRequest.class);
         List<String> add = Objects.requireNonNullElse(request.add(), List.of());
         List<String> remove = Objects.requireNonNullElse(request.remove(), List.of());
+        if (Stream.concat(add.stream(), remove.stream()).anyMatch(Objects::isNull))
+            throw call.refuse(400, "the entries of a list must be strings");
+        String name = Objects.requireNonNullElse(request.name(), "");
         String value = request.value();
-        if (value == null) editor.changeList(caller(call), guid, request.name(), add, remove);
-        else if (add.isEmpty() && remove.isEmpty()) editor.set(caller(call), guid, request.name(), value);
+        if (value == null) editor.changeList(caller(call), guid, name, add, remove);
+        else if (add.isEmpty() && remove.isEmpty()) editor.set(caller(call), guid, name, value);
         else throw call.refuse(400, "give either a value, or entries to add and remove");
         return show(call);
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Changes one option of a published item. A list takes `add` and `remove`, and other options take `value`.
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedOptionRequest(
-        String name,
+        @Nullable String name,
         @Nullable String value,
         @Nullable List<String> add,
         @Nullable List<String> remove) {}
