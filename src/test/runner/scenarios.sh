@@ -404,6 +404,13 @@ scenario_published_apis() {
     junit PublishedApisTest
 }
 
+# Call APIs from published pages and from their Swagger pages in a browser, with allowed origins and a rate limit.
+scenario_api_pages() {
+    need_root
+    need_packages curl r-cran-plumber python3-fastapi python3-uvicorn
+    junit ApiPagesTest
+}
+
 # Use My files on a full disk, on a hung disk, and with 5,000 nested folders.
 scenario_file_faults() { junit FileFaultsTest; }
 

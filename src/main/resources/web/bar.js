@@ -62,6 +62,7 @@
     state = await read("state");
     if (state.kind === "vscode") reportInput();
     words = await messages();
+    if (state.apiUrl) import(new URL("web/apidocs.js", base)).then((it) => it.showStableAddress(new URL("..", base).href, state.apiUrl, t("api-key"))).catch(() => {});
     const { loadTemplates, translate } = await import(new URL("web/translate.js", base));
     const sentences = await loadTemplates(host.lang, state.onEngine ? ["said", "engine"] : ["said"]);
     inWords = (sentence) => translate(sentences, sentence, state.appTitle, state.user);

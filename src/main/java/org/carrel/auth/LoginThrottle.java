@@ -1,16 +1,14 @@
 package org.carrel.auth;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.http.ClientNetwork;
 import org.carrel.domain.user.UserId;
 
 /// Slows down password guessing. Each user and each address has some free attempts, after which every attempt doubles
@@ -46,7 +44,7 @@ final class LoginThrottle {
     synchronized Optional<Duration> attempt(String user, InetAddress address) {
         Instant now = clock.instant();
         String byUser = byUser(user);
-        String byAddress = "from " + network(address);
+        String byAddress = "from " + ClientNetwork.of(address);
         Duration wait = longer(remainingWait(byUser, now), remainingWait(byAddress, now));
         if (wait.isPositive()) return Optional.of(wait);
         count(byUser, FREE_PER_USER, now);
@@ -58,7 +56,8 @@ final class LoginThrottle {
     synchronized void succeeded(String user, InetAddress address) {
         attempts.remove(byUser(user));
         attempts.computeIfPresent(
-                "from " + network(address), (_, it) -> new Attempts(Math.max(0, it.count() - 1), it.last(), it.last()));
+                "from " + ClientNetwork.of(address),
+                (_, it) -> new Attempts(Math.max(0, it.count() - 1), it.last(), it.last()));
     }
 
     private static String byUser(String name) {
@@ -83,13 +82,6 @@ final class LoginThrottle {
     static Duration waitAfter(int extra) {
         long seconds = extra >= 6 ? MAX_WAIT.toSeconds() : 1L << extra;
         return Duration.ofSeconds(Math.min(seconds, MAX_WAIT.toSeconds()));
-    }
-
-    /// Returns the throttling key for an address. IPv6 addresses are grouped by /64, because one household or
-    /// machine controls a whole /64.
-    static String network(InetAddress address) {
-        byte[] bytes = address.getAddress();
-        return HexFormat.of().formatHex(address instanceof Inet6Address ? Arrays.copyOf(bytes, 8) : bytes);
     }
 
     private static Duration longer(Duration one, Duration other) {

@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
 import org.carrel.base.RandomBytes;
+import org.carrel.base.http.ClientNetwork;
 import org.carrel.base.http.Header;
 import org.carrel.base.http.RequestHead;
 import org.carrel.domain.route.Origin;
@@ -46,7 +47,7 @@ final class VisitorCookie {
 
     /// Returns a pseudonym for the address's network. All nodes that share a signing key compute the same value.
     private String networkOf(InetAddress address) {
-        byte[] mac = signer.mac(NETWORK_PURPOSE, LoginThrottle.network(address));
+        byte[] mac = signer.mac(NETWORK_PURPOSE, ClientNetwork.of(address));
         return encode(Arrays.copyOf(mac, 10)).substring(0, 8);
     }
 

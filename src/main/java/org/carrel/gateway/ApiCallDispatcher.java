@@ -1,6 +1,7 @@
 package org.carrel.gateway;
 
 import io.netty.channel.Channel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -55,6 +56,12 @@ final class ApiCallDispatcher implements PendingAdmission.Caller {
     }
 
     static void start(GatewayClient client, RawRequest request, RoutingDecision.Call call, Leases leases) {
+        Duration wait = call.api().chargeRateLimit(call.caller().principal(), call.remote());
+        if (wait.isPositive()) {
+            client.loop().parts.metrics.countRefusal(GatewayMetrics.Refusal.LIMIT);
+            ResponseEncoder.reply(client, request, call.cors().addTo(ApiCallErrors.rateLimited(wait)));
+            return;
+        }
         call.api().onCall();
         new ApiCallDispatcher(client, call, leases).dispatch(request);
     }
@@ -111,7 +118,8 @@ final class ApiCallDispatcher implements PendingAdmission.Caller {
                 true,
                 loop.parts.identities.proxyHeaders(),
                 true,
-                Optional.of(call.caller().principal()));
+                Optional.of(call.caller().principal()),
+                call.cors());
         RoutingDecision.Proxy target =
                 new RoutingDecision.Proxy(leaseKey(request, process), context, id, Optional.empty(), failedSends);
         Optional<HeldLease> held = leases.find(target.lease());
@@ -185,6 +193,6 @@ final class ApiCallDispatcher implements PendingAdmission.Caller {
     private void reply(Answer.Whole error) {
         stopWaiting();
         attemptEnded();
-        ResponseEncoder.reply(client, client.request(), error);
+        ResponseEncoder.reply(client, client.request(), call.cors().addTo(error));
     }
 }

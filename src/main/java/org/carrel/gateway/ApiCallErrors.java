@@ -1,5 +1,6 @@
 package org.carrel.gateway;
 
+import java.time.Duration;
 import org.carrel.base.http.Answer;
 import org.carrel.base.json.Json;
 
@@ -16,6 +17,12 @@ final class ApiCallErrors {
     private record Body(String error) {}
 
     private ApiCallErrors() {}
+
+    static Answer.Whole rateLimited(Duration wait) {
+        long seconds = wait.minusNanos(1).toSeconds() + 1;
+        return error(429, "you have reached this API's rate limit; try again in " + seconds + " s")
+                .with("Retry-After", Long.toString(seconds));
+    }
 
     static Answer.Whole sandboxed(Answer.Whole answer) {
         return answer.with("Content-Security-Policy", "sandbox");

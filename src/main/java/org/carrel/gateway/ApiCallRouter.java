@@ -5,9 +5,11 @@ import java.util.regex.Pattern;
 import org.carrel.auth.identity.Identities.Identity;
 import org.carrel.auth.identity.Identities.Identity.Known;
 import org.carrel.base.http.Answer;
+import org.carrel.base.http.Handler;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.route.ContentPath;
 import org.carrel.domain.route.Origin;
+import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.KnownField;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.session.access.PublishedApis;
@@ -20,16 +22,26 @@ final class ApiCallRouter {
 
     private ApiCallRouter() {}
 
-    static Optional<RoutingDecision> route(PublishedApis apis, ClientIdentity client, RawRequest request) {
+    /// Routes a request to a handler on the portal's origin.
+    interface PageRouter {
+        RoutingDecision route(Handler handler) throws BadMessageException;
+    }
+
+    static RoutingDecision route(GatewayContext parts, ClientIdentity client, RawRequest request, PageRouter pages)
+            throws BadMessageException {
         ContentPath path = ContentPath.parse(request.path()).orElse(null);
-        if (path == null || path.version().isPresent()) return Optional.empty();
-        return apis.find(path.name())
-                .flatMap(api -> caller(client, request)
-                        .filter(caller -> api.admits(caller.principal()))
-                        .map(caller -> path.rest().isEmpty()
-                                ? addSlash(request)
-                                : new RoutingDecision.Call(
-                                        api, caller, path.prefix(), client.scheme(request), client.remote(request))));
+        if (path == null || path.version().isPresent()) return pages.route(parts.pages::portal);
+        PublishedApis.Api api = parts.apis.find(path.name()).orElse(null);
+        if (api == null) return pages.route(parts.pages::portal);
+
+        String scheme = client.scheme(request);
+        CorsGrant cors = CorsGrant.of(parts, api, request, scheme);
+        // A browser sends no key with a preflight request.
+        if (cors.answersPreflight(request)) return new RoutingDecision.Reply(cors.preflight());
+        Optional<Known> caller = caller(client, request).filter(it -> api.admits(it.principal()));
+        if (caller.isEmpty()) return pages.route(cors.addToErrorsOf(parts.pages::portal));
+        if (path.rest().isEmpty()) return new RoutingDecision.Reply(cors.addTo(addSlash(request)));
+        return new RoutingDecision.Call(api, caller.get(), path.prefix(), scheme, client.remote(request), cors);
     }
 
     /// A cookie never identifies a caller, because any web page could make a browser send it.
@@ -59,8 +71,8 @@ final class ApiCallRouter {
         return destination.equals("empty") || destination.equals("image") || request.isWebSocket();
     }
 
-    private static RoutingDecision addSlash(RawRequest request) {
+    private static Answer.Whole addSlash(RawRequest request) {
         String query = request.query().isEmpty() ? "" : "?" + request.query();
-        return new RoutingDecision.Reply(ApiCallErrors.sandboxed(Answer.redirect(308, request.path() + "/" + query)));
+        return ApiCallErrors.sandboxed(Answer.redirect(308, request.path() + "/" + query));
     }
 }

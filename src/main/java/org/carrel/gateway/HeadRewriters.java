@@ -35,7 +35,8 @@ record HeadRewriters(RequestContext context, RequestRewrite request, ResponseRew
             boolean dropsAuthorization,
             Set<String> droppedHeaders,
             boolean sandboxed,
-            Optional<Principal> apiCaller) {
+            Optional<Principal> apiCaller,
+            CorsGrant cors) {
         ResponseRewrite.Isolation isolation() {
             if (apiCaller.isPresent()) return ResponseRewrite.Isolation.DATA_ONLY;
             return sandboxed ? ResponseRewrite.Isolation.UNIQUE_ORIGIN : ResponseRewrite.Isolation.NONE;
@@ -43,7 +44,7 @@ record HeadRewriters(RequestContext context, RequestRewrite request, ResponseRew
 
         RequestContext at(Destination.InSession other) {
             return new RequestContext(
-                    other, scheme, authority, remote, dropsAuthorization, droppedHeaders, sandboxed, apiCaller);
+                    other, scheme, authority, remote, dropsAuthorization, droppedHeaders, sandboxed, apiCaller, cors);
         }
     }
 
@@ -69,6 +70,10 @@ record HeadRewriters(RequestContext context, RequestRewrite request, ResponseRew
         if (context.apiCaller().isPresent()) dropped.addAll(CREDENTIAL_HEADERS);
         RequestRewrite request =
                 new RequestRewrite(way, context.dropsAuthorization(), dropped, identity, open.inject(), withheld);
-        return new HeadRewriters(context, request, new ResponseRewrite(way, context.isolation(), withheld));
+        return new HeadRewriters(
+                context,
+                request,
+                new ResponseRewrite(
+                        way, context.isolation(), withheld, context.cors().headers()));
     }
 }

@@ -89,8 +89,7 @@ final class RequestRouter {
                 upgradeToPeer(client, request, parts.peerEndpoint.get());
             case Destination.Portal _ -> {
                 refuseServiceWorker(request);
-                Optional<RoutingDecision> call = ApiCallRouter.route(parts.apis, client, request);
-                yield call.isPresent() ? call.get() : page(client, request, Origin.PORTAL, parts.pages::portal);
+                yield ApiCallRouter.route(parts, client, request, it -> page(client, request, Origin.PORTAL, it));
             }
             case Destination.SessionResource beside ->
                 page(client, request, beside.origin(), asked -> parts.pages.sessionResource(asked, beside));
@@ -233,7 +232,8 @@ final class RequestRouter {
                         isCarrelCredential,
                         parts.identities.proxyHeaders(),
                         sandboxed,
-                        Optional.empty()),
+                        Optional.empty(),
+                        CorsGrant.NONE),
                 id,
                 attempts,
                 0);

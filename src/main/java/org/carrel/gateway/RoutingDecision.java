@@ -73,7 +73,13 @@ sealed interface RoutingDecision {
     /// Forwards the request to any process of a published API.
     /// @param caller the holder of the key, or `Known.ANYBODY`
     /// @param prefix the API's address as the caller wrote it, without a trailing slash
-    record Call(PublishedApis.Api api, Identity.Known caller, String prefix, String scheme, InetAddress remote)
+    record Call(
+            PublishedApis.Api api,
+            Identity.Known caller,
+            String prefix,
+            String scheme,
+            InetAddress remote,
+            CorsGrant cors)
             implements RoutingDecision {
         boolean isStillAllowed() {
             return caller.credentialStatus().isValid() && api.admits(caller.principal());

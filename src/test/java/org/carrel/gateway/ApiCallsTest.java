@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.carrel.domain.route.Addresses;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner.Unnamed;
 import org.carrel.domain.user.UserId;
@@ -29,6 +31,9 @@ class ApiCallsTest {
     private static final SessionId TWO = new SessionId("twotwotwotwotwot");
     private static final String ADA = "Authorization: Bearer ada\r\n";
     private static final String BEN = "Authorization: Bearer ben\r\n";
+    private static final String SITE = "https://example.org";
+    private static final String FROM_SITE = "Origin: " + SITE + "\r\n";
+    private static final String ALLOW_ORIGIN = "Access-Control-Allow-Origin";
     private static final String UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
             + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
 
@@ -50,6 +55,9 @@ class ApiCallsTest {
                         + request.header("X-Type").orElseThrow() + "\r\nContent-Length: 0\r\n\r\n";
             case "/stream" -> "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
             case "/error" -> "HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n";
+            case "/cors" ->
+                "HTTP/1.1 200 OK\r\nAccess-Control-Allow-Origin: *\r\n"
+                        + "Access-Control-Allow-Credentials: true\r\nContent-Length: 0\r\n\r\n";
             default ->
                 "HTTP/1.1 200 OK\r\nSet-Cookie: a=b\r\nClear-Site-Data: \"*\"\r\nAlt-Svc: clear\r\n"
                         + "WWW-Authenticate: Basic\r\nLocation: /next\r\nContent-Length: 2\r\n\r\nok";
@@ -113,8 +121,62 @@ class ApiCallsTest {
         Reply reply = client.exchange(get("/", ADA));
         assertThat(reply.header("Content-Security-Policy")).contains("sandbox");
         assertThat(reply.header("Location")).contains("/content/tides/next");
-        assertThat(reply.header("Vary")).contains("Sec-Fetch-Dest");
+        assertThat(reply.header("Vary")).contains("Sec-Fetch-Dest, Origin");
         assertThat(reply.head()).doesNotContain("Cookie", "Clear-Site-Data", "Alt-Svc", "WWW-Authenticate");
+    }
+
+    @Test
+    void only_a_listed_origin_can_read_a_response_whatever_the_app_sends() throws IOException {
+        start(ONE, one);
+        api.origins = Set.of(SITE);
+        Reply reply = client.exchange(get("/cors", ADA + FROM_SITE));
+        assertThat(reply.header(ALLOW_ORIGIN)).contains(SITE);
+        assertThat(reply.head()).containsOnlyOnce(ALLOW_ORIGIN).doesNotContain("Credentials");
+        for (String other : List.of("", "Origin: null\r\n", "Origin: " + SITE + ".test\r\n", FROM_SITE + FROM_SITE))
+            assertThat(client.exchange(get("/cors", ADA + other)).head()).doesNotContain("Access-Control");
+        api.origins = Set.of();
+        assertThat(client.exchange(get("/cors", ADA + FROM_SITE)).head()).doesNotContain("Access-Control");
+    }
+
+    private Reply preflight(String origin) throws IOException {
+        return client.exchange(get("/", "Origin: " + origin + "\r\nAccess-Control-Request-Method: PUT\r\n")
+                .replaceFirst("GET", "OPTIONS"));
+    }
+
+    @Test
+    void a_preflight_needs_no_key_and_no_process_and_is_not_a_call() throws IOException {
+        api.origins = Set.of(SITE);
+        api.rateLimitWait = Duration.ofSeconds(1);
+        assertThat(preflight(SITE).head()).contains(" 204 ", SITE, "Allow-Headers: Authorization");
+        assertThat(preflight("http://example.org").head()).doesNotContain("Access-Control");
+        assertThat(api.calls).hasValue(0);
+    }
+
+    @Test
+    void the_origin_of_a_listed_item_has_the_scheme_and_port_of_the_portal() throws IOException {
+        api.origins = Set.of(ONE.value());
+        String domain = ".localhost" + Addresses.portIn(fixture.portal());
+        assertThat(preflight("http://" + ONE + domain).header(ALLOW_ORIGIN)).isPresent();
+        for (String other : List.of(
+                "http://" + TWO + domain, "https://" + ONE + domain, "http://" + ONE + ".localhost:1", ONE.value()))
+            assertThat(preflight(other).header(ALLOW_ORIGIN)).as(other).isEmpty();
+    }
+
+    @Test
+    void a_page_can_read_the_errors_and_redirects_of_the_gateway() throws IOException {
+        api.origins = Set.of(SITE);
+        api.canStart = false;
+        assertThat(client.exchange(get("/", ADA + FROM_SITE)).head()).contains(" 503 ", SITE);
+        assertThat(client.exchange(get("", ADA + FROM_SITE)).head()).contains(" 308 ", SITE);
+    }
+
+    @Test
+    void a_call_over_the_rate_limit_does_not_reach_the_app() throws IOException {
+        start(ONE, one);
+        api.rateLimitWait = Duration.ofMillis(1001);
+        assertThat(client.exchange(post("/")).head()).contains(" 429 ", "Retry-After: 2\r\n");
+        assertThat(one.requests()).isEmpty();
+        assertThat(api.calls).hasValue(0);
     }
 
     @Test

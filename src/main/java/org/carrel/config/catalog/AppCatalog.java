@@ -80,6 +80,11 @@ public interface AppCatalog {
         return Optional.empty();
     }
 
+    /// Returns the stable path, with a trailing slash, of the published API that the session runs.
+    default Optional<String> apiPathOf(Session session) {
+        return Optional.empty();
+    }
+
     /// Returns the apps that give each user a pool machine; see `MachineApp`.
     default List<MachineApp> machines() {
         return List.of();

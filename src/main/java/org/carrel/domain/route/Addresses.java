@@ -158,6 +158,12 @@ public record Addresses(Set<String> hosts, Optional<String> contentDomain, Servi
         return scheme + "://" + id + "." + contentDomain.orElseThrow() + portIn(authority);
     }
 
+    /// The inverse of [#originFor]. Another scheme or port is another origin, which a different server may own.
+    public Optional<SessionId> idOfOrigin(String origin, String scheme, String authority) {
+        return originOf(hostIn(origin.substring(origin.lastIndexOf('/') + 1)))
+                .filter(id -> originFor(id, scheme, authority).equals(origin));
+    }
+
     /// Returns whether each session gets its own host name. Returns false if the browser reaches the portal by IP
     /// address. In that case, `<id>.localhost` would lead to the browser's machine and not to the server.
     public boolean hasOwnOrigins(String portalHost) {

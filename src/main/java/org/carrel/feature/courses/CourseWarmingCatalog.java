@@ -80,6 +80,11 @@ public final class CourseWarmingCatalog extends ForwardingAppCatalog {
     }
 
     @Override
+    public Optional<String> apiPathOf(Session session) {
+        return delegate.apiPathOf(session);
+    }
+
+    @Override
     public Optional<Owner> storageOf(SessionKey key) {
         return delegate.storageOf(key);
     }

@@ -115,6 +115,11 @@ final class EnvironmentCatalog extends ForwardingAppCatalog {
     }
 
     @Override
+    public Optional<String> apiPathOf(Session session) {
+        return delegate.apiPathOf(session);
+    }
+
+    @Override
     public Optional<Owner> storageOf(SessionKey key) {
         return delegate.storageOf(key);
     }

@@ -243,18 +243,11 @@ final class PublishingStartup implements Feature.Startup {
 
     private void serveContent(WebServices web, Publishing publishing, ApiProcesses processes) {
         ContentAccess access = new ContentAccess(store, pins, node.users.statuses, app -> calls.count(app.guid()));
+        DocumentDirectory directory = new DocumentDirectory(new DocumentDirectory.Parts(
+                store, catalog, access, node.users.statuses, outputs::of, documents, visits, web.history.views()));
+        node.extensions.provide(Documents.class, directory);
         node.extensions.provide(
-                Documents.class,
-                new DocumentDirectory(new DocumentDirectory.Parts(
-                        store,
-                        catalog,
-                        access,
-                        node.users.statuses,
-                        outputs::of,
-                        documents,
-                        visits,
-                        web.history.views())));
-        node.extensions.provide(PublishedApis.class, new ApiDirectory(access, loads, processes));
+                PublishedApis.class, new ApiDirectory(access, loads, processes, options, directory::itemOf));
         web.addCompatibilityApi(
                 ContentUrlHandler::handles,
                 _ -> new ContentUrlHandler(

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.carrel.base.http.Header;
 
 /// Rewrites the head of an app's response for the browser.
 public final class ResponseRewrite {
@@ -29,7 +31,8 @@ public final class ResponseRewrite {
                 + " allow-popups-to-escape-sandbox allow-downloads allow-modals\r\n"),
         /// The response can run nothing, and can store nothing in the browser for its origin. Scripts and style
         /// sheets become plain text, which `nosniff` forbids a page to use.
-        DATA_ONLY("Content-Security-Policy: sandbox\r\nX-Content-Type-Options: nosniff\r\nVary: Sec-Fetch-Dest\r\n");
+        DATA_ONLY("Content-Security-Policy: sandbox\r\nX-Content-Type-Options: nosniff\r\n"
+                + "Vary: Sec-Fetch-Dest, Origin\r\n");
 
         private final String headerLines;
 
@@ -41,12 +44,17 @@ public final class ResponseRewrite {
     private final UrlMapping mapping;
     private final Isolation isolation;
     private final Set<String> withheld;
+    private final String addedLines;
 
     /// @param withheld the names of cookies that browsers must never receive
-    public ResponseRewrite(UrlMapping mapping, Isolation isolation, Set<String> withheld) {
+    /// @param added further headers for each response, which the caller must have validated
+    public ResponseRewrite(UrlMapping mapping, Isolation isolation, Set<String> withheld, List<Header> added) {
         this.mapping = mapping;
         this.isolation = isolation;
         this.withheld = CookieFilter.normalizeNames(withheld);
+        this.addedLines = added.stream()
+                .map(it -> it.name() + ": " + it.value() + "\r\n")
+                .collect(Collectors.joining("", isolation.headerLines, ""));
     }
 
     /// @param close whether the client's connection closes after this response
@@ -98,7 +106,7 @@ public final class ResponseRewrite {
         byte[] from = response.bytes();
         out.clear().add(VERSION).add(from, 9, 12).add(' ');
         out.add(from, response.reasonStart(), response.reasonEnd()).add(CRLF);
-        out.add(isolation.headerLines);
+        out.add(addedLines);
         HeaderFields fields = response.fields();
         int runStart = -1;
         int runEnd = -1;

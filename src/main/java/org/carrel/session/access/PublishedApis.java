@@ -1,10 +1,12 @@
 package org.carrel.session.access;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
 
 /// The published APIs that the gateway serves below `/content/`. Event loops call these methods, so none may block.
@@ -24,6 +26,16 @@ public interface PublishedApis {
     interface Api {
         /// @param caller the holder of a key, or `Unnamed.ANYBODY`
         boolean admits(Principal caller);
+
+        /// Returns whether the owners allow pages from this web origin to read the API's responses.
+        boolean allowsOrigin(String origin);
+
+        /// Like [#allowsOrigin], for the origin of a session or a document.
+        boolean allowsPagesOf(SessionId id, View view);
+
+        /// Counts a call against its client's rate limit, unless the client has reached that limit.
+        /// @return how long the client must wait, or zero if the call may proceed
+        Duration chargeRateLimit(Principal caller, InetAddress remote);
 
         /// Records that an admitted call has arrived.
         void onCall();

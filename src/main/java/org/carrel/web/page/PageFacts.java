@@ -371,6 +371,7 @@ public interface PageFacts {
     /// @param names maps user names to real names. The owner receives the participants' names, and a participant
     ///     receives the owner's name
     /// @param onEngine whether the app runs on Kubernetes or Slurm
+    /// @param apiUrl the stable address, if the session runs a published API
     record ToolbarState(
             String session,
             String app,
@@ -401,5 +402,6 @@ public interface PageFacts {
             boolean onEngine,
             @Nullable OutOfMemoryInfo outOfMemory,
             @Nullable WorkspaceInfo workspace,
-            boolean offersRestart) {}
+            boolean offersRestart,
+            @Nullable String apiUrl) {}
 }

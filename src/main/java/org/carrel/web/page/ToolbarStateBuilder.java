@@ -88,7 +88,8 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                 SessionMapper.workspace(session, view).orElse(null),
                 own
                         && verdict.isPresent()
-                        && view.sample(session.id()).filter(Sample::isOutdated).isPresent());
+                        && view.sample(session.id()).filter(Sample::isOutdated).isPresent(),
+                lookup.catalog().apiPathOf(session).map(portal::concat).orElse(null));
     }
 
     private List<String> roles(Session session, RequestHead head) {

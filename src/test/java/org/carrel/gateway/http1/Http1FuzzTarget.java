@@ -111,7 +111,8 @@ public final class Http1FuzzTarget implements FuzzTarget {
         response.parse(head, head.length);
 
         ByteArrayBuilder out = new ByteArrayBuilder(64);
-        new ResponseRewrite(mapping("/s/1"), ResponseRewrite.Isolation.NONE, Set.of()).write(response, false, 0, out);
+        new ResponseRewrite(mapping("/s/1"), ResponseRewrite.Isolation.NONE, Set.of(), List.of())
+                .write(response, false, 0, out);
         RawResponse forwarded = new RawResponse(2 * MAX_FIELDS);
         assertThatCode(() -> forwarded.parse(out.array(), out.length())).doesNotThrowAnyException();
         assertThat(forwarded.contentLength()).isEqualTo(response.contentLength());

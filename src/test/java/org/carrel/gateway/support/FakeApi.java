@@ -1,5 +1,6 @@
 package org.carrel.gateway.support;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -7,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
@@ -18,6 +20,10 @@ public final class FakeApi implements PublishedApis, PublishedApis.Api {
     public final AtomicLong calls = new AtomicLong();
     public volatile boolean canStart = true;
     public volatile Duration maxWait = Duration.ofMinutes(1);
+    public volatile Duration rateLimitWait = Duration.ZERO;
+    /// The allowed origins, and the IDs of the sessions whose pages are allowed.
+    public volatile Set<String> origins = Set.of();
+
     private final ApiLoad load = new ApiLoad();
     private final AtomicLong version = new AtomicLong();
     private volatile Set<Owner> audience = Set.of(new UserId("ada"), new UserId("ben"));
@@ -40,6 +46,21 @@ public final class FakeApi implements PublishedApis, PublishedApis.Api {
     @Override
     public boolean admits(Principal caller) {
         return audience.contains(caller.user());
+    }
+
+    @Override
+    public boolean allowsOrigin(String origin) {
+        return origins.contains(origin);
+    }
+
+    @Override
+    public boolean allowsPagesOf(SessionId id, View view) {
+        return origins.contains(id.value());
+    }
+
+    @Override
+    public Duration chargeRateLimit(Principal caller, InetAddress remote) {
+        return rateLimitWait;
     }
 
     @Override

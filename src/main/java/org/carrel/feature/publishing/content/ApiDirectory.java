@@ -1,14 +1,22 @@
 package org.carrel.feature.publishing.content;
 
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.carrel.cluster.view.View;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Principal;
+import org.carrel.feature.publishing.model.Option;
+import org.carrel.feature.publishing.model.WebOrigin;
+import org.carrel.feature.publishing.service.ItemOptions;
 import org.carrel.session.access.ApiLoad;
 import org.carrel.session.access.PublishedApis;
 
@@ -19,13 +27,23 @@ public final class ApiDirectory implements PublishedApis {
     private final ContentAccess access;
     private final ApiLoads loads;
     private final ApiProcesses processes;
+    private final ItemOptions options;
+    private final Function<SessionId, Optional<String>> itemOfDocument;
+    private final RateLimiter rates = new RateLimiter();
     private final Map<String, Api> apis = new ConcurrentHashMap<>();
     private volatile long prunedVersion;
 
-    public ApiDirectory(ContentAccess access, ApiLoads loads, ApiProcesses processes) {
+    public ApiDirectory(
+            ContentAccess access,
+            ApiLoads loads,
+            ApiProcesses processes,
+            ItemOptions options,
+            Function<SessionId, Optional<String>> itemOfDocument) {
         this.access = access;
         this.loads = loads;
         this.processes = processes;
+        this.options = options;
+        this.itemOfDocument = itemOfDocument;
     }
 
     @Override
@@ -64,6 +82,31 @@ public final class ApiDirectory implements PublishedApis {
         @Override
         public boolean admits(Principal caller) {
             return access.find(guid).filter(item -> access.admits(caller, item)).isPresent();
+        }
+
+        @Override
+        public boolean allowsOrigin(String origin) {
+            return lists(origin) || lists(WebOrigin.ANY);
+        }
+
+        @Override
+        public boolean allowsPagesOf(SessionId id, View view) {
+            return view.session(id)
+                    .flatMap(Session::publishedApp)
+                    .or(() -> itemOfDocument.apply(id))
+                    .filter(this::lists)
+                    .isPresent();
+        }
+
+        private boolean lists(String member) {
+            return options.lists(guid, Option.ORIGINS, member);
+        }
+
+        @Override
+        public Duration chargeRateLimit(Principal caller, InetAddress remote) {
+            OptionalInt limit = options.number(guid, Option.RATE_LIMIT);
+            if (limit.isEmpty()) return Duration.ZERO;
+            return rates.charge(guid, limit.getAsInt(), RateLimiter.clientOf(caller, remote), System.nanoTime());
         }
 
         @Override

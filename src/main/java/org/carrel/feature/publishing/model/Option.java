@@ -7,9 +7,13 @@ import java.util.function.Predicate;
 /// and a row on the item's page (ADR 117). The page's texts are the messages `option.NAME` and `option.NAME.hint`.
 public sealed interface Option {
     Members ORIGINS =
-            new Members("origins", "the websites and items whose pages may call this API", Option::isApi, true);
+            new Members("origins", "the websites and items whose pages may call this API", PublishedApp::isApi, true);
     Count RATE_LIMIT = new Count(
-            "rate-limit", "the calls per minute for each client (default: no limit)", Option::isApi, 1, 1_000_000);
+            "rate-limit",
+            "the calls per minute for each client (default: no limit)",
+            PublishedApp::isApi,
+            1,
+            1_000_000);
     Flag VISITOR_KEY = new Flag(
             "visitor-key",
             "whether this item gets a key while it is open to visitors",
@@ -45,12 +49,4 @@ public sealed interface Option {
     /// @param acceptsOrigins whether a [WebOrigin] can be a member too
     record Members(String name, String description, Predicate<PublishedApp> shownFor, boolean acceptsOrigins)
             implements Option {}
-
-    private static boolean isApi(PublishedApp app) {
-        return app.history()
-                .live()
-                .flatMap(AppVersion::release)
-                .filter(Release::isApi)
-                .isPresent();
-    }
 }

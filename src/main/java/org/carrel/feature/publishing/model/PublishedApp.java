@@ -7,6 +7,7 @@ import java.util.Set;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Visitors;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;
@@ -89,6 +90,18 @@ public record PublishedApp(
     public boolean audienceMayRead(AppVersion version) {
         return AccessPolicy.mayReadVersion(
                 history.live().equals(Optional.of(version)), history.wasActivated(version), isPin() && version.isPin());
+    }
+
+    public boolean isApi() {
+        return history.live()
+                .flatMap(AppVersion::release)
+                .filter(Release::isApi)
+                .isPresent();
+    }
+
+    /// Returns the name that selects this item below `/content/`. A name in the form of a GUID would select another.
+    public String contentName() {
+        return Published.GUID.matcher(app().value()).matches() ? guid : app().value();
     }
 
     public AppId app() {

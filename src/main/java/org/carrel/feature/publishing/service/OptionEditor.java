@@ -6,7 +6,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.carrel.domain.app.Published;
 import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -55,12 +54,8 @@ public record OptionEditor(Publishing publishing, PublishedAppStore apps, ItemOp
                 .toList();
     }
 
-    /// An item that is named like a GUID is shown by its own GUID, because its name would select another item.
     private String nameOf(String member) {
-        return apps.find(member)
-                .map(it -> it.app().value())
-                .filter(it -> !isGuid(it))
-                .orElse(member);
+        return apps.find(member).map(PublishedApp::contentName).orElse(member);
     }
 
     private static Option named(String name) throws PublishRefusal {
@@ -92,13 +87,9 @@ public record OptionEditor(Publishing publishing, PublishedAppStore apps, ItemOp
 
     private Optional<String> guidOf(String name) {
         return apps.all().stream()
-                .filter(app -> name.equals(isGuid(name) ? app.guid() : app.app().value()))
+                .filter(app -> name.equals(app.guid()) || name.equals(app.contentName()))
                 .map(PublishedApp::guid)
                 .findFirst();
-    }
-
-    private static boolean isGuid(String name) {
-        return Published.GUID.matcher(name).matches();
     }
 
     private static Message unknownMember(Option.Members list, String entry) {

@@ -401,6 +401,11 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     }
 
     @Override
+    public Optional<String> apiPathOf(Session session) {
+        return appOf(session).filter(PublishedApp::isApi).map(app -> "/content/" + app.contentName() + "/");
+    }
+
+    @Override
     public Optional<LogReaders> logReaders(Session session) {
         if (session.publishedApp().isEmpty() && claim(session.app()).isEmpty()) return Optional.empty();
         // If two apps were published at the same address, a session without a GUID could belong to either app.

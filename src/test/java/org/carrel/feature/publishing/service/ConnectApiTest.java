@@ -223,7 +223,12 @@ class ConnectApiTest {
     @Test
     void an_api_follows_its_audience_and_keeps_the_deployment_check() throws Exception {
         ApiLoads loads = new ApiLoads();
-        ApiDirectory apis = new ApiDirectory(access, loads, new GatewayScaling(loads, _ -> false, lab.clock));
+        ApiDirectory apis = new ApiDirectory(
+                access,
+                loads,
+                new GatewayScaling(loads, _ -> false, lab.clock),
+                lab.node(1).options,
+                _ -> Optional.empty());
         assertThat(apis.find(guid)).isEmpty();
         String bundle = publishAs("api");
         PublishedApis.Api tides = apis.find("tides").orElseThrow();
