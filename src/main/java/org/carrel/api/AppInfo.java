@@ -1,6 +1,7 @@
 package org.carrel.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.time.Instant;
 import java.util.List;
 import org.carrel.domain.text.Message;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param adminsEnter true if administrators can join the app's sessions without approval
 /// @param documentId present if the app is a published document, which opens without a session. The session
 ///     endpoints accept this ID
+/// @param runFailedAt when the last run of a report's live version failed; absent unless that run failed
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AppInfo(
         String id,
@@ -35,4 +37,5 @@ public record AppInfo(
         @Nullable Boolean managed,
         @Nullable Boolean adminsEnter,
         @Nullable Message obstacleMessage,
-        @Nullable String documentId) {}
+        @Nullable String documentId,
+        @Nullable Instant runFailedAt) {}

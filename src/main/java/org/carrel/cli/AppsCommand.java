@@ -38,6 +38,10 @@ final class AppsCommand extends ApiCommand {
             printTable(
                     List.of("APP", "KIND", "TITLE", "USUAL START", "STATE"),
                     apps.stream().map(AppsCommand::row).toList());
+        // The state is the last column and contains spaces, so another column would break scripts.
+        for (AppInfo each : apps)
+            if (!server.json && each.runFailedAt() != null)
+                environment().err().println("The last run of " + each.id() + " failed.");
         return ExitCode.OK.code();
     }
 

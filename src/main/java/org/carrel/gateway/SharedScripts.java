@@ -5,6 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.auth.AuthCookies;
 import org.carrel.base.http.Answer;
+import org.carrel.cluster.claim.Gateways;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.route.Addresses;
 import org.carrel.domain.route.Destination;
@@ -28,7 +29,6 @@ final class SharedScripts {
 
     private static final String PROBE = "probe.js";
     private static final Pattern REFERER = Pattern.compile("https?://([^/]+)(/[^?]*).*");
-    private static final Pattern VERSIONS_WITHOUT_SHARING = Pattern.compile("0\\.([0-9]|10)\\..*");
 
     private final GatewayContext parts;
 
@@ -69,12 +69,7 @@ final class SharedScripts {
 
     /// A load balancer could send the redirected request to a gateway that does not know the address.
     private boolean hasOlderGateway() {
-        return parts.views.current().others().values().stream()
-                .flatMap(node -> node.hint().stream())
-                .anyMatch(node -> node.roles().contains("gateway")
-                        && VERSIONS_WITHOUT_SHARING
-                                .matcher(node.facts().version())
-                                .matches());
+        return Gateways.includeOlderVersion(parts.views.current());
     }
 
     /// Modules and workers resolve relative addresses against the target of a redirect, but classic scripts do not.

@@ -44,7 +44,7 @@ function allReports(reports) {
   const rows = reports.map((report) => {
     const [newest] = report.outputs;
     const actions = [openLink("a.button.quiet", report.url, report.title), subscribeButton("button.quiet", report)];
-    return row(report.guid, h("a", { href: `/reports/${report.guid}` }, report.title), "updated", newest ? times.format(new Date(newest.at)) : "–", actions);
+    return row(report.guid, h("a", { href: `/reports/${report.guid}` }, report.title), "updated", [newest ? times.format(new Date(newest.at)) : "–", report.runFailedAt && [" ", h("span.chip.lost", {}, t("app.run-failed"))]], actions);
   });
   return [h("h1", { id: "listed" }, t("tab.reports")), table(["report", "updated"], rows, t("outputs.no-reports"))];
 }
@@ -59,6 +59,7 @@ function oneReport(report) {
   });
   return [
     h("div.row.between", {}, h("h1", {}, report.title), h("div.row", {}, subscribeButton("button.plain", report), openLink("a.button.plain", report.url, report.title))),
+    report.runFailedAt && h("p.sheet.attention", { key: "failed" }, t("outputs.failed", { time: times.format(new Date(report.runFailedAt)) })),
     h("h2", { id: "listed" }, t("outputs.title")),
     table(["created", "version"], rows, t("outputs.none")),
   ];
@@ -79,7 +80,7 @@ function table(columns, rows, ifEmpty) {
  * @param {string} key
  * @param {any} name
  * @param {string} column
- * @param {string} value
+ * @param {any} value
  * @param {any[]} actions
  */
 function row(key, name, column, value, actions) {

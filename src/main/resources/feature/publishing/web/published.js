@@ -28,13 +28,13 @@ async function load() {
 }
 
 /** @param {Summary} app */
-function row({ guid, title, live, building, permissions, heldBack, changed }) {
+function row({ guid, title, live, building, permissions, heldBack, changed, runFailedAt }) {
   const cell = (/** @type {string} */ column, /** @type {any[]} */ ...matter) => h("td", { "data-label": t(`published.column.${column}`) }, matter);
   return h(
     "tr",
     { key: guid },
     h("th.c-owner", { scope: "row" }, h("a", { href: `/published/${guid}` }, title)),
-    cell("live", live ? t("version.number", { number: live }) : "–", building && [" ", h("span.chip.starting", {}, t("version.state.building"))]),
+    cell("live", live ? t("version.number", { number: live }) : "–", building && [" ", h("span.chip.starting", {}, t("version.state.building"))], runFailedAt && [" ", h("span.chip.lost", {}, t("app.run-failed"))]),
     cell("audience", audienceOf(permissions), heldBack && h("p.warning", {}, t("trust.waits"))),
     cell("owners", permissions.owners.join(", ")),
     cell("changed", ago(changed)),

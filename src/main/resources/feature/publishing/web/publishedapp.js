@@ -121,6 +121,7 @@ function headOf(app) {
   return [
     h("div.row.between", {}, h("div.row", {}, app.pictureUrl && tile(app.title, app.pictureUrl), h("h1", {}, app.title)), h("div.row", {}, rename, isOpen && h("a.button.plain", { href: app.url, target: "_blank" }, t("session.open")))),
     app.description && h("p.soft", { key: "description" }, app.description),
+    app.runFailedAt && h("a.sheet.attention", { key: "failed", href: "#schedule" }, t("schedule.failed")),
     h("p.summary", {}, app.live ? t("published.live", { number: app.live }) : t("published.not-live"), " ", app.offered && !isApi(app) && use.summary.textContent),
     app.live && !app.offered && h("p.sheet.attention", { key: "taken" }, t("published.taken", app)),
     !mayPublish && h("p.sheet.attention", { key: "may-not" }, t("published.may-not")),

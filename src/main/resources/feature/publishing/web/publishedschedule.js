@@ -2,6 +2,7 @@
 import { get, list, post, remove } from "./api.js";
 import { fill, h } from "./dom.js";
 import { confirm } from "./frame.js";
+import { customRunForm, parameterLines } from "./runparameters.js";
 import { said } from "./said.js";
 import { describe, scheduleForm } from "./scheduleform.js";
 import { at, duration, n, t } from "./words.js";
@@ -26,9 +27,10 @@ export async function render(app, page) {
   const { schedule, next, problem } = info;
   const isRunning = runs.some((/** @type {Info} */ run) => run.state === "running");
   const actions = [
-    !problem && page.button("button.plain", schedule ? "schedule.change" : "schedule.add", () => scheduleForm(page.path, info)),
+    !problem && page.button("button.plain", schedule ? "schedule.change" : "schedule.add", () => scheduleForm(page.path, info, page.isOwner)),
     schedule && page.button("button.quiet.bad", "schedule.remove", () => removeSchedule(page)),
     !problem && !isRunning && page.button("button.plain", "schedule.run", () => page.asSelf(() => post(`${page.path}/runs`))),
+    !problem && !isRunning && page.isOwner && page.button("button.plain", "parameters.run", () => customRunForm(page.path, schedule?.parameters)),
   ];
   const toggle = () => {
     showsAll = !showsAll;
@@ -37,6 +39,7 @@ export async function render(app, page) {
   return [
     page.heading("schedule.title", h("div.row", {}, actions)),
     h("p", {}, schedule ? describe(schedule) : t("schedule.none"), " ", next && h("span.soft", {}, t("schedule.next", { time: at(next) }))),
+    parameterList(schedule?.parameters),
     problem && h("p.warning", { key: "problem" }, said(info.problemMessage ?? problem)),
     runs.length > 0 && runTable(app, showsAll ? runs : runs.slice(0, RUNS_SHOWN), page),
     h(
@@ -46,6 +49,11 @@ export async function render(app, page) {
       runs.length > RUNS_SHOWN && h("button.quiet", { type: "button", onclick: toggle }, showsAll ? t("schedule.fewer") : n("schedule.all", runs.length)),
     ),
   ];
+}
+
+/** @param {Record<string, unknown>} [values] */
+function parameterList(values) {
+  return values && h("p.soft", { key: "parameters" }, t("parameters.list", { values: parameterLines(values).join(", ") }));
 }
 
 /** @param {Page} page */
@@ -77,7 +85,7 @@ function row(app, run, page) {
     { key: run.id },
     h("th.c-owner", { scope: "row" }, started),
     cell("state", chip(run)),
-    cell("by", run.by ?? t("schedule.title")),
+    cell("by", run.by ?? t("schedule.title"), parameterList(run.parameters)),
     cell("duration", run.finished && duration(Date.parse(run.finished) - Date.parse(run.started))),
     cell(
       "acts",

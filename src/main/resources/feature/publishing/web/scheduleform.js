@@ -1,6 +1,8 @@
 // Describes a schedule, and edits it in a dialog.
-import { post } from "./api.js";
+import { get, post } from "./api.js";
 import { h } from "./dom.js";
+import { toast } from "./frame.js";
+import { parameterField } from "./runparameters.js";
 import { locale, n, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Info a REST resource */
@@ -25,8 +27,9 @@ export function describe({ frequency, interval, minute, time, weekdays = [], day
 /**
  * @param {string} path of the app in the REST API
  * @param {Info} info
+ * @param {boolean} isOwner only owners set parameters and get the emails about failures
  */
-export async function scheduleForm(path, { schedule, minInterval }) {
+export async function scheduleForm(path, { schedule, minInterval }, isOwner) {
   const { field, formDialog } = await import("./form.js");
   const browserZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const initial = { frequency: "daily", interval: Math.max(15, minInterval), minute: 0, time: "07:00", weekdays: WEEKDAYS.slice(0, 5), day: 1, zone: browserZone, ...schedule };
@@ -53,9 +56,31 @@ export async function scheduleForm(path, { schedule, minInterval }) {
   };
   frequency.onchange();
   const content = [field("schedule-frequency", t("schedule.repeat"), frequency), ...Object.values(fields), field("schedule-zone", t("schedule.zone"), zone)];
-  return formDialog(t("schedule.title"), t("published.save"), content, () => {
+  const [parameters, address] = isOwner ? await Promise.all([parameterField(schedule?.parameters), addressField()]) : [];
+  return formDialog(t("schedule.title"), t("published.save"), [...content, parameters?.element, address?.element], async () => {
     const values = { interval: interval.valueAsNumber, minute: minute.valueAsNumber, day: day.valueAsNumber, time: time.value, weekdays: weekdays.filter((box) => box.checked).map((box) => box.value) };
     const needed = Object.entries(values).filter(([name]) => FIELDS[frequency.value].includes(name));
-    return post(`${path}/schedule`, { frequency: frequency.value, zone: zone.value, ...Object.fromEntries(needed) });
+    const chosen = parameters?.read();
+    // A gateway with version 0.10.0 refuses the field, even if it is empty.
+    const hasParameters = Object.keys({ ...schedule?.parameters, ...chosen }).length > 0;
+    await post(`${path}/schedule`, { frequency: frequency.value, zone: zone.value, ...Object.fromEntries(needed), parameters: hasParameters ? chosen : undefined });
+    await address?.save?.();
   });
+}
+
+/**
+ * Says where the emails about failed runs go, or asks for an address.
+ * @return {Promise<{ element: HTMLElement, save?: () => Promise<void> }>}
+ */
+async function addressField() {
+  const [{ field }, mail] = await Promise.all([import("./form.js"), get("/report-address")]);
+  if (!mail.canSend || mail.address) return { element: h("p.hint", {}, t(mail.canSend ? "schedule.mail-to" : "schedule.no-mail", mail)) };
+  const input = h("input", { type: "email", autocomplete: "email" });
+  const save = async () => {
+    const address = input.value.trim();
+    if (!address) return;
+    await post("/report-address", { address });
+    toast(t("outputs.link-sent", { address }));
+  };
+  return { element: field("schedule-address", t("schedule.address"), input, t("schedule.address-hint")), save };
 }

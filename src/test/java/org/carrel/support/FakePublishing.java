@@ -42,6 +42,7 @@ public class FakePublishing implements Publishing {
     private AppRecord record = AppRecord.create(
             GUID, 1, ACCOUNTS.idOf(ADA), AppNames.of("sales", "Sales", Set.of()), FakeAgent.NOW, WRITER);
     public PublishedApp app = record.view(ACCOUNTS);
+    public boolean refusesAdministrators;
     public boolean deleted;
 
     private final String mode;
@@ -102,6 +103,8 @@ public class FakePublishing implements Publishing {
 
     @Override
     public PublishedApp findOwned(Actor actor, String name) throws PublishRefusal {
+        if (refusesAdministrators && !app.owners().contains(actor.who().user()))
+            throw new PublishRefusal(403, "only owners can do this");
         return find(actor.who(), name);
     }
 

@@ -98,7 +98,7 @@ final class PortalSampleData {
                         null,
                         null,
                         null,
-                        null));
+                        null, null));
     }
 
     private static AppInfo app(
@@ -123,7 +123,7 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
-                null);
+                null, null);
     }
 
     List<SessionInfo> sessions() {

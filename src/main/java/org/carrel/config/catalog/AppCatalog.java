@@ -3,6 +3,7 @@ package org.carrel.config.catalog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -105,6 +106,11 @@ public interface AppCatalog {
 
     /// Returns the user's quota group, if any. The user's sessions count toward that group's shared limit.
     default Optional<String> quotaGroup(Owner user) {
+        return Optional.empty();
+    }
+
+    /// Returns when the last run of a published report ended, if that run failed.
+    default Optional<Instant> runFailedAt(AppId id) {
         return Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package org.carrel.config.catalog;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +55,11 @@ public abstract class ForwardingAppCatalog implements AppCatalog {
     @Override
     public Optional<Logo> logo(AppId id) {
         return delegate.logo(id);
+    }
+
+    @Override
+    public Optional<Instant> runFailedAt(AppId id) {
+        return delegate.runFailedAt(id);
     }
 
     @Override

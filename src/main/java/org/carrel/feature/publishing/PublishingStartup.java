@@ -176,6 +176,7 @@ final class PublishingStartup implements Feature.Startup {
         outputs = new OutputFiles(new OutputFiles.Parts(store, runs, archives, files, toolchain.renderer(), others));
         documents = new DocumentFiles(installer, outputs);
         catalog.serveOutputs(outputs::of);
+        catalog.showFailedRuns(runs::failedAt);
         reports = new ReportsStartup(node, new Reports(store, runs, outputs, isPathMode()));
         node.extensions.provide(AlertSource.class, store::activeAlerts);
         node.extensions.provide(AlertSource.class, releases);
@@ -211,7 +212,7 @@ final class PublishingStartup implements Feature.Startup {
         web.addPages(pages.routes());
         reports.addTo(web);
         web.addTab(Tab.main("published", 40).onlyFor(pages::isRelevantTo));
-        PublishedMapper mapper = new PublishedMapper(publishing, node.apps.catalog(), details);
+        PublishedMapper mapper = new PublishedMapper(publishing, node.apps.catalog(), details, runs);
         web.addRoutes(new UploadedFileResources(publishing, mapper, details, uploads, node.audit).routes());
         web.addRoutes(new MemoryResources(publishing, details, rules, running.cluster().views).routes());
         web.addRoutes(new OptionResources(new OptionEditor(publishing, store, options)).routes());

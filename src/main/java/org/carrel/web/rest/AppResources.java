@@ -168,7 +168,8 @@ public record AppResources(
                 app.audience().isManagedBy(caller) ? true : null,
                 app.audience().sharing().administrators() ? true : null,
                 problem.map(Message::toField).orElse(null),
-                documentId);
+                documentId,
+                appCatalog.runFailedAt(app.id()).orElse(null));
     }
 
     /// Returns an error message if no node is large enough for the app. If the app offers choices, such as the
@@ -195,8 +196,7 @@ public record AppResources(
                 null,
                 null,
                 null,
-                null,
-                null);
+                null, null, null);
     }
 
     private @Nullable String logoUrl(AppId app) {

@@ -168,6 +168,7 @@ final class OpenApi {
         if (type instanceof ParameterizedType map && map.getRawType() == Map.class)
             return Map.of("type", "object", "additionalProperties", schema(map.getActualTypeArguments()[1]));
         if (type instanceof Class<?> other && other.isRecord()) return reference(other, false);
+        if (type == Object.class) return Map.of();
         if (type == String.class) return Map.of("type", "string");
         if (type == byte[].class) return Map.of("type", "string", "contentEncoding", "base64");
         if (type == Instant.class) return Map.of("type", "string", "format", "date-time");

@@ -52,7 +52,7 @@ enum Action {
     DELETE_PIN_VERSION(1, (it, at) -> it.content.deletePinVersion(at), "DELETE /__api__/v1/content/*/bundles/*"),
     SET_SCHEDULE(4, (it, at) -> it.content.setSchedule(at), "setSchedule"),
     REMOVE_SCHEDULE(3, (it, at) -> it.content.removeSchedule(at), "removeSchedule"),
-    START_RUN(1, (it, at) -> it.content.startRun(at), "startRun", "stopRun"),
+    START_RUN(1, (it, at) -> it.content.startRun(at), "startRun", "startCustomRun", "stopRun"),
     DELETE_OUTPUT(1, (it, at) -> it.content.deleteOutput(at), "deleteOutput"),
     SET_TITLE(1, (it, at) -> it.content.setTitle(at), "renamePublished"),
     SET_DESCRIPTION(1, (it, at) -> it.content.setDescription(at), "describePublished"),

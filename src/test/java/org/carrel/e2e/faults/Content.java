@@ -148,7 +148,10 @@ final class Content {
     }
 
     String startRun(Gateway at) throws Exception {
-        String run = send(at, "POST", "/runs", Map.of()).json().get("id").asText();
+        var started = pick.oneIn(2)
+                ? send(at, "POST", "/runs", Map.of())
+                : send(at, "POST", "/custom-runs", Map.of("parameters", Map.of("region", "north")));
+        String run = started.json().get("id").asText();
         if (pick.oneIn(4)) send(at, "POST", "/runs/" + run + "/stop", Map.of());
         return "started the run " + run;
     }

@@ -210,7 +210,7 @@ class OpenApiTest {
                 .isEmpty();
     }
 
-    private TestRequest requestFor(Route route) {
+    private TestRequest requestFor(Route route) throws Exception {
         if (route.id().equals("startTestSession"))
             return FakeRevisions.sampleRequest(route).json("{\"app\":\"faithful\"}");
         if (route.access() == AccessRule.LOCAL_SOCKET) return FakeRevisions.sampleRequest(route);
@@ -235,6 +235,7 @@ class OpenApiTest {
         if (route.id().equals("setPublishedOption"))
             return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .json("{\"name\":\"origins\",\"add\":[\"*\"]}");
+        if (route.id().equals("startCustomRun")) fixture.schedules.finishRun();
         if (route.id().equals("setSchedule"))
             return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .json(ScheduleFixture.DAILY);

@@ -248,7 +248,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(assignments.routes());
         routes.addAll(schedules.routes());
         DetailsFixture details = new DetailsFixture();
-        PublishedMapper publishedMapper = new PublishedMapper(published, agent, details.store);
+        PublishedMapper publishedMapper = new PublishedMapper(published, agent, details.store, schedules.runs());
         routes.addAll(details.routes(publishedMapper, history, audited::add));
         routes.addAll(new PublishedResources(
                         published,

@@ -66,7 +66,8 @@ record LocalRenderer(
     }
 
     @Override
-    public Handle start(SessionId id, AppVersion version, BuildContext context, Path outputFile)
+    public Handle start(
+            SessionId id, AppVersion version, Map<String, String> environment, BuildContext context, Path outputFile)
             throws PublishRefusal, IOException, InterruptedException {
         Release release = version.release().orElseThrow();
         BundleFiles files = new BundleFiles(context.files().tree(version.bundle()));
@@ -86,7 +87,12 @@ record LocalRenderer(
                 .toList();
         BuildStep step =
                 BuildStep.render(manifest, version.bundle(), files.entry(manifest.mode(), manifest.entry()), packages);
-        return toolchain.builder(context, manifest, tools).jobRunner().startResumable(id, step, outputFile);
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.putAll(step.environment());
+        return toolchain
+                .builder(context, manifest, tools)
+                .jobRunner()
+                .startResumable(id, step.withEnvironment(variables), outputFile);
     }
 
     @Override

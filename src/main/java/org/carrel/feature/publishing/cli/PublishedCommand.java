@@ -66,7 +66,7 @@ public final class PublishedCommand extends ApiCommand {
         else if (apps.isEmpty()) println("You have no published apps. To publish one, run: carrel publish DIRECTORY");
         else
             Formatting.table(
-                            List.of("APP", "TITLE", "LIVE", "CHANGED", "OWNERS", "OPEN TO"),
+                            List.of("APP", "TITLE", "LIVE", "CHANGED", "OWNERS", "OPEN TO", "LAST RUN FAILED"),
                             apps.stream().map(this::row).toList(),
                             false)
                     .forEach(environment().out()::println);
@@ -85,7 +85,8 @@ public final class PublishedCommand extends ApiCommand {
                 Formatting.ago(app.changed(), now()),
                 String.join(", ", app.permissions().owners()),
                 audience(app.permissions())
-                        + (app.heldBack() ? " (once an administrator marks the app as trusted)" : ""));
+                        + (app.heldBack() ? " (once an administrator marks the app as trusted)" : ""),
+                app.runFailedAt() == null ? "-" : Formatting.ago(app.runFailedAt(), now()));
     }
 
     /// Fetches a published app from the server.

@@ -8,17 +8,21 @@ import org.carrel.api.ApiClient;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
+import org.carrel.feature.publishing.schedules.CustomRunRequest;
 import org.carrel.feature.publishing.schedules.RunDetails;
 import org.carrel.feature.publishing.schedules.RunInfo;
+import org.carrel.feature.publishing.schedules.ScheduleInfo;
+import org.carrel.feature.publishing.schedules.ScheduleSpec;
 import org.carrel.feature.publishing.web.PublishedInfo;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel published run`.
 @Command(
         name = "run",
         description = "Run a document or script now, and print its log when the run ends.",
-        footer = {"", "Example:", "  carrel published run sales"})
+        footer = {"", "Example:", "  carrel published run sales", "  carrel published run sales --param year=2025"})
 final class RunSubcommand extends AppSubcommand<RunInfo> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -28,11 +32,17 @@ final class RunSubcommand extends AppSubcommand<RunInfo> {
     @Option(names = "--stop", description = "Stop the run that is in progress instead.")
     boolean stop;
 
+    @Mixin
+    ParameterOptions parameters = new ParameterOptions();
+
     @Override
     RunInfo execute(ApiClient client, PublishedInfo app) throws IOException, CommandException, InterruptedException {
         String runs = path(app) + "/runs";
+        if (stop && parameters.areGiven())
+            throw new CommandException(ExitCode.USAGE, "--stop cannot be combined with parameters.");
         if (stop) return stopActive(client, runs);
-        RunInfo run = client.post(runs, Map.of(), RunInfo.class);
+        RunInfo run =
+                parameters.areGiven() ? startCustom(client, path(app)) : client.post(runs, Map.of(), RunInfo.class);
         if (noWait) return run;
         RunDetails details;
         do {
@@ -44,6 +54,12 @@ final class RunSubcommand extends AppSubcommand<RunInfo> {
         if (run.error() != null)
             throw new CommandException(ExitCode.FAILED, Formatting.clean("The run failed: " + run.error()));
         return run;
+    }
+
+    private RunInfo startCustom(ApiClient client, String app) throws IOException {
+        ScheduleSpec schedule =
+                client.get(app + "/schedule", ScheduleInfo.class).schedule();
+        return client.post(app + "/custom-runs", new CustomRunRequest(parameters.applyTo(schedule)), RunInfo.class);
     }
 
     private RunInfo stopActive(ApiClient client, String runs) throws IOException, CommandException {

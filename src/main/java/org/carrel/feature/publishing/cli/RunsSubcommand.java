@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.carrel.api.ApiClient;
 import org.carrel.base.json.Items;
+import org.carrel.base.json.Json;
 import org.carrel.cli.Formatting;
 import org.carrel.feature.publishing.schedules.RunInfo;
 import org.carrel.feature.publishing.web.PublishedInfo;
@@ -27,7 +28,7 @@ final class RunsSubcommand extends AppSubcommand<Items<RunInfo>> {
     List<String> outputLines(Items<RunInfo> runs) {
         if (runs.items().isEmpty()) return List.of(name + " has no runs.");
         return Formatting.table(
-                List.of("RUN", "STATE", "STARTED", "DURATION", "VERSION", "NODE", "BY"),
+                List.of("RUN", "STATE", "STARTED", "DURATION", "VERSION", "NODE", "BY", "PARAMETERS"),
                 runs.items().stream().map(this::row).toList(),
                 false);
     }
@@ -41,6 +42,7 @@ final class RunsSubcommand extends AppSubcommand<Items<RunInfo>> {
                 finished == null ? "-" : Formatting.duration(Duration.between(run.started(), finished)),
                 Objects.toString(run.version(), "-"),
                 Objects.toString(run.node(), "-"),
-                Objects.toString(run.by(), "(schedule)"));
+                Objects.toString(run.by(), "(schedule)"),
+                run.parameters() == null ? "-" : Json.text(run.parameters()));
     }
 }

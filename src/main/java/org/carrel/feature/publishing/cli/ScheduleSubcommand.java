@@ -3,11 +3,13 @@ package org.carrel.feature.publishing.cli;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.api.ApiClient;
+import org.carrel.base.json.Json;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.feature.publishing.schedules.ScheduleInfo;
@@ -15,6 +17,7 @@ import org.carrel.feature.publishing.schedules.ScheduleSpec;
 import org.carrel.feature.publishing.web.PublishedInfo;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Implements `carrel published schedule`.
@@ -25,7 +28,7 @@ import picocli.CommandLine.Option;
             "",
             "Example:",
             "  carrel published schedule sales --at 07:30 --on weekdays",
-            "  carrel published schedule sales --every 15"
+            "  carrel published schedule sales --every 15 --param region=north"
         })
 final class ScheduleSubcommand extends AppSubcommand<ScheduleInfo> {
     @Option(names = "--every", paramLabel = "MINUTES", description = "Run at this interval.")
@@ -65,29 +68,40 @@ final class ScheduleSubcommand extends AppSubcommand<ScheduleInfo> {
     @Option(names = "--remove", description = "Remove the schedule.")
     boolean remove;
 
+    @Mixin
+    ParameterOptions parameters = new ParameterOptions();
+
     @Override
     ScheduleInfo execute(ApiClient client, PublishedInfo app) throws IOException, CommandException {
         checkOptions();
         String path = path(app) + "/schedule";
         if (remove) client.delete(path);
         ScheduleInfo current = client.get(path, ScheduleInfo.class);
-        if (frequencyOptions() == 0) return current;
+        if (frequencyOptions() == 0 && !parameters.areGiven()) return current;
+        ScheduleSpec wanted = frequencyOptions() == 0 ? current.schedule() : withNewTimes(current);
+        if (wanted == null)
+            throw new CommandException(
+                    ExitCode.USAGE, name + " has no schedule. Add --every, --hourly or --at to create one.");
+        if (parameters.areGiven()) wanted = wanted.withParameters(parameters.applyTo(current.schedule()));
+        return client.post(path, wanted, ScheduleInfo.class);
+    }
+
+    private ScheduleSpec withNewTimes(ScheduleInfo current) {
         String defaultZone = Optional.ofNullable(current.schedule())
                 .map(ScheduleSpec::zone)
                 .orElse(ZoneId.systemDefault().getId());
         List<String> days = weekdays == null
                 ? null
                 : weekdays.stream().flatMap(ScheduleSubcommand::expand).toList();
-        return client.post(
-                path,
-                new ScheduleSpec(
-                        frequency(), interval, minute, time, days, day, Objects.requireNonNullElse(zone, defaultZone)),
-                ScheduleInfo.class);
+        return new ScheduleSpec(
+                frequency(), interval, minute, time, days, day, Objects.requireNonNullElse(zone, defaultZone), null);
     }
 
     private void checkOptions() throws CommandException {
         if (frequencyOptions() > (remove ? 0 : 1))
             throw new CommandException(ExitCode.USAGE, "Use only one of --every, --hourly, --at and --remove.");
+        if (remove && parameters.areGiven())
+            throw new CommandException(ExitCode.USAGE, "--remove cannot be combined with parameters.");
         if (weekdays != null && day != null) throw new CommandException(ExitCode.USAGE, "Use either --on or --day.");
         if (time == null && (weekdays != null || day != null))
             throw new CommandException(ExitCode.USAGE, "--on and --day require --at.");
@@ -115,11 +129,13 @@ final class ScheduleSubcommand extends AppSubcommand<ScheduleInfo> {
         ScheduleSpec schedule = info.schedule();
         if (schedule == null) return List.of(name + " has no schedule.");
         Instant next = info.next();
-        return List.of(
+        List<String> lines = new ArrayList<>(List.of(
                 "Schedule: " + schedule.describe(),
                 "Next run: "
                         + (next == null
                                 ? "none, because " + info.problem()
-                                : next.atZone(ZoneId.of(schedule.zone())).toOffsetDateTime()));
+                                : next.atZone(ZoneId.of(schedule.zone())).toOffsetDateTime())));
+        if (schedule.parameters() != null) lines.add("Parameters: " + Json.text(schedule.parameters()));
+        return lines;
     }
 }

@@ -12,6 +12,10 @@ public record Output(String run, Instant at, AppVersion version, Digest files) {
     public static final Pattern SESSION_NAME = Pattern.compile("output-[a-z][0-9]+");
 
     public String sessionName() {
+        return sessionNameOf(run);
+    }
+
+    public static String sessionNameOf(String run) {
         return "output-" + run;
     }
 

@@ -122,7 +122,8 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
                 version.get(),
                 job.app().variables(),
                 job.timeoutSeconds(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.ofNullable(job.environment()));
         RunProcess run = new RunProcess(parts, job.id(), parts.time().instant(), pending);
         synchronized (this) {
             if (isClosing) throw new IOException("Carrel is stopping on this node");

@@ -28,6 +28,7 @@ import org.carrel.domain.text.Message;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.feature.publishing.model.Output;
 import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.runs.ReportLinks;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
@@ -41,7 +42,7 @@ record ReportResources(
         ReportAddresses addresses,
         Optional<ReportMail> mail,
         Audit audit) {
-    static final String PAGE = "/reports";
+    static final String PAGE = ReportLinks.REPORTS_PAGE;
     private static final String REPORTS = ApiProtocol.ROOT + "/reports";
     private static final String REPORT = REPORTS + "/{guid}";
     private static final String ADDRESS = ApiProtocol.ROOT + "/report-address";
@@ -52,7 +53,15 @@ record ReportResources(
     private static final Pattern HIDDEN = Pattern.compile("(^|/)\\.|^(manifest\\.json|carrel\\.yaml)$");
 
     /// @param outputs newest first
-    public record ReportInfo(String guid, String title, String url, boolean subscribed, List<ReportOutput> outputs) {}
+    /// @param runFailedAt when the last run of a report's live version failed; absent unless that run failed
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record ReportInfo(
+            String guid,
+            String title,
+            String url,
+            boolean subscribed,
+            List<ReportOutput> outputs,
+            @Nullable Instant runFailedAt) {}
 
     /// @param url opens the output in a browser
     public record ReportOutput(String run, Instant at, int version, String url, String downloadUrl) {}
@@ -142,7 +151,8 @@ record ReportResources(
                 app.names().displayName(),
                 url,
                 subscriptions.has(app.guid(), call.caller().person()),
-                outputs);
+                outputs,
+                reports.runs().failedAt(app).orElse(null));
     }
 
     private Output requireOutput(ApiCall call) {

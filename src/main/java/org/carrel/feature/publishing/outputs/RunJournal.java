@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.file.PrivateDirectory;
@@ -30,23 +31,25 @@ record RunJournal(Path directory) {
     /// A run that has not ended.
     /// @param variables after the launch, the values that the process got. They must be removed from its log even
     ///     if the app's variables change later
+    /// @param environment see `RunExecutor.Job`; empty in the records of version 0.10.0
     record Pending(
             String guid,
             UserId publisher,
             AppVersion version,
             Variables variables,
             long timeoutSeconds,
-            Optional<Launch> launch) {
+            Optional<Launch> launch,
+            Optional<Map<String, String>> environment) {
         Pending with(Launch next) {
-            return new Pending(guid, publisher, version, variables, timeoutSeconds, Optional.of(next));
+            return new Pending(guid, publisher, version, variables, timeoutSeconds, Optional.of(next), environment);
         }
 
         Pending with(Variables next) {
-            return new Pending(guid, publisher, version, next, timeoutSeconds, launch);
+            return new Pending(guid, publisher, version, next, timeoutSeconds, launch, environment);
         }
 
         Pending withoutLaunch() {
-            return new Pending(guid, publisher, version, variables, timeoutSeconds, Optional.empty());
+            return new Pending(guid, publisher, version, variables, timeoutSeconds, Optional.empty(), environment);
         }
     }
 

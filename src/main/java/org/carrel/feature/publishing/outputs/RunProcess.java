@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.outputs.RunJournal.Launch;
 import org.carrel.feature.publishing.outputs.RunJournal.Pending;
 import org.carrel.feature.publishing.runs.RunExecutor;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.service.BuildContext;
 import org.carrel.feature.publishing.service.BuildLog;
@@ -173,9 +175,18 @@ final class RunProcess {
         pending = pending.with(launch);
         save();
         Path outputFile = parts.files().createRunOutputFile(launch.outputName());
-        pending =
-                pending.with(launch.with(parts.renderer().start(launch.id(), pending.version(), context, outputFile)));
+        Handle handle = parts.renderer().start(launch.id(), pending.version(), environment(), context, outputFile);
+        pending = pending.with(launch.with(handle));
         save();
+    }
+
+    /// The owner's variables take precedence over the links, but not over the parameters.
+    private Map<String, String> environment() {
+        Map<String, String> environment = new HashMap<>(pending.environment().orElse(Map.of()));
+        environment
+                .keySet()
+                .removeIf(name -> context.secrets().containsKey(name) && !name.equals(RunParameters.VARIABLE));
+        return environment;
     }
 
     RunResult succeed(Digest output) {

@@ -1,9 +1,7 @@
 package org.carrel.feature.publishing.runs;
 
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.json.Json;
@@ -19,7 +17,8 @@ import org.carrel.domain.user.UserId;
 /// @param requestedBy the user who requested the run, for display only, or empty for a scheduled run
 /// @param version the ID of the version that runs
 /// @param result empty while the run is in progress
-/// @param stopReason why a run in progress must stop, which becomes its error
+/// @param stopReason why a run in progress must stop, which becomes its error. Use [#whyStopped] to read it
+/// @param parameters empty if the run uses the report's defaults
 public record Run(
         String id,
         long sequence,
@@ -29,7 +28,14 @@ public record Run(
         Claim claim,
         Optional<RunResult> result,
         Optional<String> stopReason,
-        Optional<Message> stopMessage) {
+        Optional<Message> stopMessage,
+        Optional<RunParameters> parameters) {
+    /// Version 0.10.0 drops the parameters from the record, but keeps a reason to stop. A run with parameters
+    /// therefore has this reason, which applies only where the parameters are missing (ADR 116). The capital letter
+    /// makes every other reason win a merge.
+    private static final String PARAMETERS_LOST =
+            "Carrel 0.10.0 cannot pass on the parameters of this run; upgrade all gateways";
+
     /// Of two records of one run, the greater one is kept. A success wins, because its output may be in use. The last
     /// comparison only makes all nodes choose the same record.
     private static final Comparator<Run> PRECEDENCE = Comparator.comparing(Run::succeeded)
@@ -45,6 +51,11 @@ public record Run(
     }
 
     public Optional<Message> whyStopped() {
+        return storedReason()
+                .filter(reason -> parameters.isEmpty() || !reason.text().equals(PARAMETERS_LOST));
+    }
+
+    private Optional<Message> storedReason() {
         return stopReason.map(text -> Message.read(text, stopMessage.orElse(null)));
     }
 
@@ -73,7 +84,17 @@ public record Run(
 
     public static Run of(Instant due, Optional<UserId> requestedBy, int version, Claim claim) {
         String id = requestedBy.isPresent() ? "m" + due.toEpochMilli() : "s" + due.getEpochSecond();
-        return new Run(id, 0, due, requestedBy, version, claim, Optional.empty(), Optional.empty(), Optional.empty());
+        return new Run(
+                id,
+                0,
+                due,
+                requestedBy,
+                version,
+                claim,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public boolean isRunning() {
@@ -89,11 +110,26 @@ public record Run(
     }
 
     public Run with(Claim next) {
-        return new Run(id, sequence, due, requestedBy, version, next, result, stopReason, stopMessage);
+        return new Run(id, sequence, due, requestedBy, version, next, result, stopReason, stopMessage, parameters);
     }
 
     public Run with(RunResult ended) {
-        return new Run(id, sequence, due, requestedBy, version, claim, Optional.of(ended), stopReason, stopMessage);
+        return new Run(
+                id,
+                sequence,
+                due,
+                requestedBy,
+                version,
+                claim,
+                Optional.of(ended),
+                stopReason,
+                stopMessage,
+                parameters);
+    }
+
+    public Run withParameters(Optional<RunParameters> next) {
+        Optional<String> reason = stopReason.or(() -> next.map(_ -> PARAMETERS_LOST));
+        return new Run(id, sequence, due, requestedBy, version, claim, result, reason, stopMessage, next);
     }
 
     Run withoutOutput() {
@@ -102,7 +138,7 @@ public record Run(
     }
 
     Run withSequence(long next) {
-        return new Run(id, next, due, requestedBy, version, claim, result, stopReason, stopMessage);
+        return new Run(id, next, due, requestedBy, version, claim, result, stopReason, stopMessage, parameters);
     }
 
     Run withStopReason(Optional<Message> reason) {
@@ -115,14 +151,20 @@ public record Run(
                 claim,
                 result,
                 reason.map(Message::text),
-                reason.map(Message::toField));
+                reason.map(Message::toField),
+                parameters);
     }
 
-    /// A request to stop is kept whichever claim wins.
+    /// The parameters and a request to stop are kept whichever claim wins.
     Run merged(Run other) {
         if (equals(other)) return this;
-        Optional<Message> reason = Stream.concat(whyStopped().stream(), other.whyStopped().stream())
+        Optional<Message> reason = Stream.concat(storedReason().stream(), other.storedReason().stream())
                 .max(Comparator.comparing(Message::text).thenComparing(Message::key));
-        return Collections.max(List.of(withStopReason(reason), other.withStopReason(reason)), PRECEDENCE);
+        Optional<RunParameters> known = Stream.concat(parameters.stream(), other.parameters.stream())
+                .max(Comparator.comparing(RunParameters::json));
+        return Stream.of(this, other)
+                .map(run -> run.withStopReason(reason).withParameters(known))
+                .max(PRECEDENCE)
+                .orElseThrow();
     }
 }

@@ -2,10 +2,12 @@ package org.carrel.feature.publishing.runs;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.domain.Require;
 import org.carrel.feature.publishing.model.PublishedApp;
+import org.jspecify.annotations.Nullable;
 
 /// Executes runs on one node, called locally or over a peer connection. A run and its result survive a restart of
 /// Carrel on that node.
@@ -22,10 +24,20 @@ public interface RunExecutor {
     void cancel(String job) throws IOException, InterruptedException;
 
     /// @param version the ID of one of the app's built versions
+    /// @param environment the variables with the run's parameters and links. Version 0.10.0 ignores them
     @RequiredFields
-    record Job(String id, PublishedApp app, int version, long timeoutSeconds) {
+    record Job(
+            String id,
+            PublishedApp app,
+            int version,
+            long timeoutSeconds,
+            @Nullable Map<String, String> environment) {
         public Job {
             requireValidId(id);
+        }
+
+        public boolean hasParameters() {
+            return environment != null && environment.containsKey(RunParameters.VARIABLE);
         }
 
         /// Ensures that the ID is safe as a file name.

@@ -1,5 +1,6 @@
 package org.carrel.feature.publishing.runs;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,16 @@ public record RunHistory(List<Run> runs) {
         return runs.stream()
                 .filter(run -> run.version() == version && run.output().isPresent())
                 .findFirst();
+    }
+
+    /// Returns when the last run of this version ended, if that run failed. A run in progress does not count.
+    Optional<Instant> failedAt(int version) {
+        return runs.stream()
+                .filter(run -> run.version() == version)
+                .flatMap(run -> run.result().stream())
+                .findFirst()
+                .filter(result -> !result.succeeded())
+                .map(RunResult::at);
     }
 
     /// Returns the oldest run in progress. There can be several after a partition.

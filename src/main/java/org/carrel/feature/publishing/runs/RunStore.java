@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.runs;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.carrel.cluster.store.NodeGroup;
@@ -8,6 +9,7 @@ import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.text.Message;
+import org.carrel.feature.publishing.model.PublishedApp;
 
 /// The runs of published apps in the replicated store, by GUID. Only gateways write them. Every node reads them, to
 /// fetch and serve their outputs.
@@ -21,6 +23,11 @@ public record RunStore(ReplicatedMap<RunHistory> records) {
 
     public RunHistory of(String guid) {
         return records.get(guid).orElse(RunHistory.EMPTY);
+    }
+
+    /// Returns when the last run of the app's live version ended, if that run failed.
+    public Optional<Instant> failedAt(PublishedApp app) {
+        return records.get(app.guid()).flatMap(runs -> app.history().live().flatMap(live -> runs.failedAt(live.id())));
     }
 
     /// Adds a run, unless the app already has that run or a run in progress.

@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.schedules;
 
 import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.claim.Gateways;
@@ -12,11 +13,16 @@ import org.carrel.feature.publishing.service.BuildLog;
 import org.carrel.feature.publishing.service.BuildNodes;
 
 /// Implements [RunCluster] with this node's connections to its peers.
-record ConnectedCluster(Gateways membership, Nodes nodes, BuildNodes buildNodes, SharedContent archives)
+record ConnectedCluster(Gateways membership, Nodes nodes, BuildNodes buildNodes, SharedContent archives, URI portal)
         implements RunCluster {
     @Override
     public NodeName local() {
         return membership.local();
+    }
+
+    @Override
+    public boolean hasOlderGateway() {
+        return Gateways.includeOlderVersion(membership.views().current());
     }
 
     @Override

@@ -31,7 +31,7 @@ public record RemoteRunExecutor(RemoteNode node) implements RunExecutor {
             JobRequest.class,
             StatusResponse.class,
             (server, _, request) ->
-                    new StatusResponse(server.api(RunExecutor.class).status(request.job())));
+                    new StatusResponse(server.api(RunExecutor.class).status(request.job()), true));
     private static final NodeCall<JobRequest, JobRequest> CANCEL = new NodeCall<>(
             "/v1/published/cancel-run", GATEWAYS, AGENTS, JobRequest.class, JobRequest.class, (server, _, request) -> {
                 server.api(RunExecutor.class).cancel(request.job());
@@ -47,7 +47,8 @@ public record RemoteRunExecutor(RemoteNode node) implements RunExecutor {
 
     record StartResponse(Optional<String> refusal) {}
 
-    record StatusResponse(Optional<Status> status) {}
+    /// @param supportsParameters is missing, and therefore false, in the response of version 0.10.0
+    record StatusResponse(Optional<Status> status, boolean supportsParameters) {}
 
     public static void addTo(NodeProtocol protocol) {
         protocol.add(START, STATUS, CANCEL);
@@ -56,6 +57,9 @@ public record RemoteRunExecutor(RemoteNode node) implements RunExecutor {
 
     @Override
     public Optional<String> start(Job job) throws IOException, InterruptedException {
+        if (job.hasParameters()
+                && !node.call(STATUS, new JobRequest(job.id()), TIMEOUT).supportsParameters())
+            return Optional.of("Carrel is too old for parameters; ask an administrator to upgrade that node");
         return node.call(START, job, TIMEOUT).refusal();
     }
 

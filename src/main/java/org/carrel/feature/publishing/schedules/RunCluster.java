@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.schedules;
 
 import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.publishing.runs.RunExecutor;
@@ -9,6 +10,11 @@ import org.carrel.feature.publishing.runs.RunResult;
 /// The cluster as one gateway's scheduler sees it.
 interface RunCluster {
     NodeName local();
+
+    URI portal();
+
+    /// Returns whether a gateway runs version 0.10.0 or earlier.
+    boolean hasOlderGateway();
 
     /// Returns the responding gateways, including this node if it is a gateway.
     List<NodeName> gateways();

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +17,12 @@ import org.carrel.cluster.claim.JobClaim;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.runs.ReportLinks;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunHistory;
 import org.carrel.feature.publishing.runs.RunListener;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +100,7 @@ final class RunCoordinator {
         try {
             if (due.isEmpty()) claimant.reset();
             else if (claimant.isMyTurn(cluster.gateways(), Optional.empty(), history))
-                schedules.claim(app, due.get(), Optional.empty(), cluster.local());
+                schedules.claim(app, due.get(), Optional.empty(), schedules.parameters(guid), cluster.local());
         } catch (IOException unsaved) {
             if (!due.equals(unclaimed))
                 log.warn("could not claim a run app={} cause=\"{}\"", app.app(), unsaved.getMessage());
@@ -213,12 +216,15 @@ final class RunCoordinator {
             fail(app, run, problem.get());
             return;
         }
+        Map<String, String> environment = new HashMap<>(new ReportLinks(cluster.portal(), app).variables(run));
+        run.parameters().ifPresent(it -> environment.put(RunParameters.VARIABLE, it.json()));
         Optional<String> refusal = cluster.at(node)
                 .start(new RunExecutor.Job(
                         jobId(run),
                         app,
                         run.version(),
-                        schedules.limits().timeout().toSeconds()));
+                        schedules.limits().timeout().toSeconds(),
+                        environment));
         if (refusal.isEmpty()) return;
         refusals.put(node, "on " + node + ", " + refusal.get());
         update(run, run.claim().on(Optional.empty()));

@@ -2,12 +2,14 @@ package org.carrel.feature.publishing.schedules;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
+import java.util.Map;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param version the version number; absent if the version has been deleted
 /// @param node absent until a node has been chosen
 /// @param interruptions how often the run had to start again because its node stopped responding
+/// @param parameters absent if the run uses the report's defaults
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RunInfo(
         String id,
@@ -31,7 +34,8 @@ public record RunInfo(
         int interruptions,
         boolean hasOutput,
         @Nullable String error,
-        @Nullable Message errorMessage) {
+        @Nullable Message errorMessage,
+        @Nullable Map<String, Object> parameters) {
     static RunInfo of(PublishedApp app, Run run) {
         return new RunInfo(
                 run.id(),
@@ -45,6 +49,7 @@ public record RunInfo(
                 run.claim().interruptions(),
                 run.output().isPresent(),
                 run.result().flatMap(RunResult::error).orElse(null),
-                run.result().flatMap(RunResult::errorMessage).orElse(null));
+                run.result().flatMap(RunResult::errorMessage).orElse(null),
+                run.parameters().map(RunParameters::values).orElse(null));
     }
 }

@@ -12,6 +12,7 @@ import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunHistory;
+import org.carrel.feature.publishing.runs.RunParameters;
 
 /// An app's schedule in the replicated store, under the app's GUID.
 record ScheduleRecord(Latest<Setting> setting) implements Edited {
@@ -20,26 +21,43 @@ record ScheduleRecord(Latest<Setting> setting) implements Edited {
     /// A time that is further in the future was written by a wrong clock, and must not postpone runs.
     private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
 
-    static final ScheduleRecord NONE = new ScheduleRecord(Latest.initial(new Setting(Optional.empty(), Instant.EPOCH)));
+    static final ScheduleRecord NONE =
+            new ScheduleRecord(Latest.initial(new Setting(Optional.empty(), Instant.EPOCH, Optional.empty())));
 
-    static final RecordType<ScheduleRecord> TYPE = RecordType.of(
-                    "published-schedules",
-                    ScheduleRecord.class,
-                    (one, other) -> new ScheduleRecord(one.setting.merged(other.setting)),
-                    MAX_RECORDS)
-            .readBy(NodeGroup.ALL_NODES);
+    static final RecordType<ScheduleRecord> TYPE = type("published-schedules");
+    static final RecordType<ScheduleRecord> PARAMETERIZED_TYPE = type("parameterized-schedules");
 
     /// @param recurrence empty if the schedule was removed
     /// @param since when the schedule was saved. Earlier times are never due
-    record Setting(Optional<Recurrence> recurrence, Instant since) {}
+    record Setting(Optional<Recurrence> recurrence, Instant since, Optional<RunParameters> parameters) {}
+
+    private static RecordType<ScheduleRecord> type(String name) {
+        return RecordType.of(name, ScheduleRecord.class, ScheduleRecord::merged, MAX_RECORDS)
+                .readBy(NodeGroup.ALL_NODES);
+    }
+
+    /// Returns the later change. Of two forms of the same change, returns this one.
+    ScheduleRecord merged(ScheduleRecord other) {
+        return new ScheduleRecord(setting.merged(other.setting));
+    }
+
+    RunParameters parameters() {
+        return setting.value().parameters().orElse(RunParameters.NONE);
+    }
+
+    /// Returns the same change as version 0.10.0 must see it, which is without a schedule.
+    ScheduleRecord hidden() {
+        Setting none = new Setting(Optional.empty(), setting.value().since(), Optional.empty());
+        return new ScheduleRecord(new Latest<>(setting.revision(), setting.writer(), none, setting.replaced()));
+    }
 
     Optional<Recurrence> recurrence() {
         return setting.value().recurrence();
     }
 
-    ScheduleRecord with(Optional<Recurrence> next, Instant now, String writer) {
-        if (next.equals(recurrence())) return this;
-        Setting changed = new Setting(next, now);
+    ScheduleRecord with(Optional<Recurrence> next, RunParameters parameters, Instant now, String writer) {
+        if (next.equals(recurrence()) && parameters.equals(parameters())) return this;
+        Setting changed = new Setting(next, now, parameters.ifAny());
         return new ScheduleRecord(
                 next.isEmpty() ? setting.revokeAt(now, changed, writer) : setting.setAt(now, changed, writer));
     }

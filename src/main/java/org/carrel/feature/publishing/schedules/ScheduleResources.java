@@ -7,20 +7,25 @@ import static org.carrel.feature.publishing.web.PublishedRoutes.mutatingRoute;
 import static org.carrel.feature.publishing.web.PublishedRoutes.readingRoute;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.carrel.base.http.Answer;
+import org.carrel.base.json.Json;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
+import org.jspecify.annotations.Nullable;
 
 /// The REST endpoints for an app's schedule and runs, for its owners and administrators.
 record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster cluster) {
@@ -46,6 +51,13 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
                         .answers(202, RunInfo.class, "the new run")
                         .fails(507, "the disk is full")
                         .handledBy(mapRefusals(this::start)),
+                // This is a separate route because version 0.10.0 ignores the body of a request to the previous one.
+                mutatingRoute(Route.post(
+                                APP_PATH + "/custom-runs", "startCustomRun", "Run the live version with parameters"))
+                        .requestBody(CustomRunRequest.class)
+                        .answers(202, RunInfo.class, "the new run")
+                        .fails(507, "the disk is full")
+                        .handledBy(mapRefusals(this::startCustom)),
                 readingRoute(Route.get(RUNS + "/{run}", "showRun", "Get a run and its log"))
                         .answers(200, RunDetails.class, "the run")
                         .handledBy(mapRefusals(this::show)),
@@ -67,7 +79,9 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
         return ApiCall.json(
                 200,
                 new ScheduleInfo(
-                        recurrence.map(ScheduleSpec::of).orElse(null),
+                        recurrence
+                                .map(it -> ScheduleSpec.of(it, schedules.parameters(app.guid())))
+                                .orElse(null),
                         next.orElse(null),
                         problem.map(Message::text).orElse(null),
                         problem.map(Message::toField).orElse(null),
@@ -76,16 +90,51 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
 
     private Answer set(ApiCall call) throws PublishRefusal, IOException {
         PublishedApp app = findChangeable(call);
+        ScheduleSpec spec = call.body(ScheduleSpec.class);
         Recurrence recurrence;
         try {
-            recurrence = call.body(ScheduleSpec.class).parse();
+            recurrence = spec.parse();
         } catch (IllegalArgumentException invalid) {
             throw call.refuse(400, Message.from(invalid));
         }
-        schedules.set(app, recurrence);
+        RunParameters before = schedules.parameters(app.guid());
+        RunParameters parameters = parameters(call, app, spec.parameters());
+        // That gateway would neither show the schedule nor use its parameters for a manual run.
+        if (parameters.ifAny().isPresent() && cluster.hasOlderGateway())
+            throw call.refuse(
+                    409,
+                    Message.of(
+                            "parameters.older-gateway",
+                            "a gateway is too old for a schedule with parameters; ask an administrator to upgrade it"));
+        schedules.set(app, recurrence, parameters);
         publishing.auditChange(
-                caller(call), app, "schedule", ScheduleSpec.of(recurrence).describe());
+                caller(call),
+                app,
+                "schedule",
+                ScheduleSpec.of(recurrence, parameters).describe());
+        auditParameters(call, app, before, parameters);
         return info(app);
+    }
+
+    /// Returns the requested parameters, or else those of the schedule. Only owners may choose others, because
+    /// parameters direct code that has the app's secrets.
+    private RunParameters parameters(ApiCall call, PublishedApp app, @Nullable Map<String, Object> requested)
+            throws PublishRefusal {
+        RunParameters scheduled = schedules.parameters(app.guid());
+        if (requested == null || requested.equals(scheduled.values())) return scheduled;
+        publishing.findOwned(caller(call), app.guid());
+        try {
+            return RunParameters.parse(requested);
+        } catch (IllegalArgumentException invalid) {
+            throw call.refuse(400, Message.from(invalid));
+        }
+    }
+
+    /// The values are left out because they may be personal data.
+    private void auditParameters(ApiCall call, PublishedApp app, RunParameters before, RunParameters chosen) {
+        if (chosen.equals(before)) return;
+        String names = String.join(" ", chosen.values().keySet());
+        publishing.auditChange(caller(call), app, "parameters", names.isEmpty() ? "none" : names);
     }
 
     private Answer remove(ApiCall call) throws PublishRefusal {
@@ -102,10 +151,26 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
                 .toList());
     }
 
-    private Answer start(ApiCall call) throws PublishRefusal {
+    private Answer start(ApiCall call) throws PublishRefusal, IOException {
         PublishedApp app = findChangeable(call);
-        Run run = schedules.runNow(app, call.caller().person(), cluster.local());
+        // This route has always accepted any body, but it must not drop parameters silently.
+        if (new String(call.file(Json.MAX_REQUEST_BYTES), StandardCharsets.UTF_8).contains("\"parameters\""))
+            throw call.refuse(400, "to set parameters, send the request to custom-runs instead of runs");
+        return run(call, app, schedules.parameters(app.guid()));
+    }
+
+    private Answer startCustom(ApiCall call) throws PublishRefusal, IOException {
+        PublishedApp app = findChangeable(call);
+        return run(
+                call,
+                app,
+                parameters(call, app, call.body(CustomRunRequest.class).parameters()));
+    }
+
+    private Answer run(ApiCall call, PublishedApp app, RunParameters parameters) throws PublishRefusal {
+        Run run = schedules.runNow(app, call.caller().person(), parameters, cluster.local());
         publishing.auditChange(caller(call), app, "run", run.id());
+        auditParameters(call, app, schedules.parameters(app.guid()), parameters);
         return ApiCall.json(202, RunInfo.of(app, run))
                 .with("Location", RUNS.replace("{app}", app.guid()) + "/" + run.id());
     }

@@ -4,8 +4,10 @@ import static org.carrel.domain.Require.require;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.schedules.Recurrence.Frequency;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param weekdays for `weekly`, some of `mon` to `sun`
 /// @param day for `monthly`, the day of the month. A shorter month uses its last day
 /// @param zone an IANA time zone, such as `Europe/Paris`
+/// @param parameters the report's parameters. A request without this field keeps the current ones
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ScheduleSpec(
         String frequency,
@@ -25,10 +28,11 @@ public record ScheduleSpec(
         @Nullable String time,
         @Nullable List<String> weekdays,
         @Nullable Integer day,
-        String zone) {
+        String zone,
+        @Nullable Map<String, Object> parameters) {
     private static final List<String> WEEKDAYS = List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
 
-    static ScheduleSpec of(Recurrence recurrence) {
+    static ScheduleSpec of(Recurrence recurrence, RunParameters parameters) {
         Frequency frequency = recurrence.frequency();
         return new ScheduleSpec(
                 frequency.word(),
@@ -43,7 +47,12 @@ public record ScheduleSpec(
                                 .toList()
                         : null,
                 frequency == Frequency.MONTHLY ? recurrence.days().getFirst() : null,
-                recurrence.zone());
+                recurrence.zone(),
+                parameters.ifAny().map(RunParameters::values).orElse(null));
+    }
+
+    public ScheduleSpec withParameters(Map<String, Object> values) {
+        return new ScheduleSpec(frequency, interval, minute, time, weekdays, day, zone, values);
     }
 
     /// Describes a valid schedule in English.
@@ -76,7 +85,7 @@ public record ScheduleSpec(
         };
         Recurrence recurrence = new Recurrence(parsed, minutes, days, required(zone, "zone"));
         require(
-                of(recurrence).fieldCount() == fieldCount(),
+                of(recurrence, RunParameters.NONE).fieldCount() == fieldCount(),
                 "the schedule has a field that does not apply to the frequency " + frequency);
         return recurrence;
     }

@@ -23,7 +23,7 @@ public final class ScheduleStartup {
         this.node = node;
         apps.attach(runs.records());
         schedules = new Schedules(
-                apps.attach(node.store.map(ScheduleRecord.TYPE)),
+                ScheduleStore.open(node.store, apps),
                 runs,
                 apps::find,
                 node.users::canSignIn,
@@ -32,8 +32,8 @@ public final class ScheduleStartup {
     }
 
     public void start(RunningNode running, Publishing publishing, BuildNodes builders, SharedContent archives) {
-        RunCluster cluster =
-                new ConnectedCluster(running.cluster().gateways(), running.cluster().nodes, builders, archives);
+        RunCluster cluster = new ConnectedCluster(
+                running.cluster().gateways(), running.cluster().nodes, builders, archives, node.settings.portal());
         running.web().addRoutes(new ScheduleResources(publishing, schedules, cluster).routes());
         if (!running.cluster().isGateway()) return;
         Scheduler scheduler = new Scheduler(

@@ -28,7 +28,7 @@ final class Scheduler implements AutoCloseable {
     }
 
     void start() {
-        schedules.records().map().subscribe((guid, _) -> wake(guid));
+        schedules.records().subscribe(this::wake);
         schedules.runs().records().subscribe((guid, _) -> wake(guid));
     }
 

@@ -11,8 +11,8 @@ import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunStore;
-import org.carrel.feature.publishing.service.PerAppRecords;
 import org.carrel.feature.publishing.service.PublishRefusal;
 
 /// The schedules and runs of all apps, and the rules for when an app may run.
@@ -20,7 +20,7 @@ import org.carrel.feature.publishing.service.PublishRefusal;
 /// @param isEnabled whether a user exists and is not disabled
 /// @param clock the wall clock, because a node's steady clock misses corrections and suspensions
 record Schedules(
-        PerAppRecords<ScheduleRecord> records,
+        ScheduleStore records,
         RunStore runs,
         Function<String, Optional<PublishedApp>> apps,
         Predicate<UserId> isEnabled,
@@ -29,7 +29,11 @@ record Schedules(
 
     /// Returns the app's schedule, with the current minimum interval applied.
     Optional<Recurrence> of(String guid) {
-        return records.get(guid).flatMap(ScheduleRecord::recurrence).map(it -> it.limitedTo(limits.minInterval()));
+        return records.of(guid).recurrence().map(it -> it.limitedTo(limits.minInterval()));
+    }
+
+    RunParameters parameters(String guid) {
+        return records.of(guid).parameters();
     }
 
     /// Returns whether the app has a schedule or a run in progress.
@@ -53,13 +57,13 @@ record Schedules(
     /// Returns the scheduled time for which a run should start. Of several missed times, only the last one is due.
     Optional<Instant> due(PublishedApp app) {
         Instant now = clock.instant();
-        Instant covered = records.get(app.guid()).orElse(ScheduleRecord.NONE).coveredUntil(runs.of(app.guid()), now);
+        Instant covered = records.of(app.guid()).coveredUntil(runs.of(app.guid()), now);
         return of(app.guid())
                 .map(it -> it.latest(now))
                 .filter(it -> it.isAfter(covered) && problem(app).isEmpty());
     }
 
-    void set(PublishedApp app, Recurrence recurrence) throws PublishRefusal {
+    void set(PublishedApp app, Recurrence recurrence, RunParameters parameters) throws PublishRefusal {
         requireRunnable(app);
         if (recurrence.isMoreFrequentThan(limits.minInterval()))
             throw PublishRefusal.badRequest(Message.of(
@@ -72,19 +76,15 @@ record Schedules(
                     "the app's publisher has reached the limit of {count} schedules; remove a"
                             + " schedule that is no longer needed",
                     limits.perPublisher()));
-        records.update(app.guid(), known -> changed(known, Optional.of(recurrence)));
+        records.set(app.guid(), recurrence, parameters, clock.instant());
     }
 
     void remove(PublishedApp app) throws PublishRefusal {
-        records.enforce(app.guid(), known -> changed(known, Optional.empty()));
-    }
-
-    private ScheduleRecord changed(Optional<ScheduleRecord> known, Optional<Recurrence> next) {
-        return known.orElse(ScheduleRecord.NONE).with(next, clock.instant(), records.writer());
+        records.remove(app.guid(), clock.instant());
     }
 
     private long countOf(UserId publisher) {
-        return records.all().keySet().stream()
+        return records.guids()
                 .filter(guid -> of(guid).isPresent())
                 .flatMap(guid -> apps.apply(guid).stream())
                 .filter(app -> app.publisher().equals(publisher))
@@ -92,10 +92,10 @@ record Schedules(
     }
 
     /// Claims a run that a user has requested. The gateway's [Scheduler] then starts it.
-    Run runNow(PublishedApp app, UserId user, NodeName gateway) throws PublishRefusal {
+    Run runNow(PublishedApp app, UserId user, RunParameters parameters, NodeName gateway) throws PublishRefusal {
         requireRunnable(app);
         try {
-            return claim(app, clock.instant(), Optional.of(user), gateway)
+            return claim(app, clock.instant(), Optional.of(user), parameters, gateway)
                     .orElseThrow(() -> PublishRefusal.conflict(Message.of(
                             "run.in-progress", "a run is already in progress; wait until it ends, or stop it")));
         } catch (IOException unsaved) {
@@ -106,10 +106,15 @@ record Schedules(
     }
 
     /// @return empty if the run exists already, or if another run is in progress
-    Optional<Run> claim(PublishedApp app, Instant due, Optional<UserId> requestedBy, NodeName gateway)
+    Optional<Run> claim(
+            PublishedApp app, Instant due, Optional<UserId> requestedBy, RunParameters parameters, NodeName gateway)
             throws IOException {
         Run run = Run.of(
-                due, requestedBy, app.history().live().orElseThrow().id(), Run.Claim.by(gateway, clock.instant()));
+                        due,
+                        requestedBy,
+                        app.history().live().orElseThrow().id(),
+                        Run.Claim.by(gateway, clock.instant()))
+                .withParameters(parameters.ifAny());
         return runs.save(app.guid(), run) ? runs.of(app.guid()).find(run.id()) : Optional.empty();
     }
 

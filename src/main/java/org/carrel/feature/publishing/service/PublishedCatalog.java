@@ -3,6 +3,7 @@ package org.carrel.feature.publishing.service;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -78,6 +79,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     private final Parts parts;
     private final Map<SessionKey, Trial> trials = new ConcurrentHashMap<>();
     private volatile Function<PublishedApp, List<Output>> outputs = _ -> List.of();
+    private volatile Function<PublishedApp, Optional<Instant>> failedRuns = _ -> Optional.empty();
     private volatile Index index = new Index(PublishedAppStore.Snapshot.NONE, Map.of(), Map.of());
     private volatile Names names = new Names(Set.of(), index, Set.of());
 
@@ -112,6 +114,15 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     /// @param source returns an app's outputs without blocking
     public void serveOutputs(Function<PublishedApp, List<Output>> source) {
         outputs = source;
+    }
+
+    public void showFailedRuns(Function<PublishedApp, Optional<Instant>> source) {
+        failedRuns = source;
+    }
+
+    @Override
+    public Optional<Instant> runFailedAt(AppId id) {
+        return claim(id).flatMap(failedRuns);
     }
 
     private Index index() {

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.service;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.session.Handle;
@@ -20,8 +21,10 @@ public interface Renderer {
     Optional<String> problem(AppVersion version) throws InterruptedException;
 
     /// @param version a version whose bundle and packages are stored on this node
+    /// @param environment additional variables for the process
     /// @param outputFile receives the output as a `tar.gz` archive
-    Handle start(SessionId id, AppVersion version, BuildContext context, Path outputFile)
+    Handle start(
+            SessionId id, AppVersion version, Map<String, String> environment, BuildContext context, Path outputFile)
             throws PublishRefusal, IOException, InterruptedException;
 
     /// Waits for the process, and copies everything that it has printed to the context's log.

@@ -34,4 +34,5 @@ public record PublishedInfo(
         List<PublishedVersion> versions,
         List<PublishedDeployment> deployments,
         @Nullable String description,
-        @Nullable String pictureUrl) {}
+        @Nullable String pictureUrl,
+        @Nullable Instant runFailedAt) {}

@@ -10,12 +10,13 @@ import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.VersionHistory;
+import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.feature.publishing.service.AppDetailsStore;
 import org.carrel.feature.publishing.service.Publishing;
 
 /// Converts published apps into their REST representation, which never includes digests, releases or the values of
 /// variables.
-public record PublishedMapper(Publishing publishing, AppCatalog catalog, AppDetailsStore details) {
+public record PublishedMapper(Publishing publishing, AppCatalog catalog, AppDetailsStore details, RunStore runs) {
     PublishedSummary summary(PublishedApp app) {
         List<Deployment> deployments = app.history().deployments();
         return new PublishedSummary(
@@ -28,7 +29,8 @@ public record PublishedMapper(Publishing publishing, AppCatalog catalog, AppDeta
                 deployments.stream().anyMatch(Deployment::runs),
                 deployments.isEmpty() ? app.created() : deployments.getFirst().at(),
                 permissions(app),
-                isAudienceRestricted(app));
+                isAudienceRestricted(app),
+                runs.failedAt(app).orElse(null));
     }
 
     public PublishedInfo info(PublishedApp app) {
@@ -53,7 +55,8 @@ public record PublishedMapper(Publishing publishing, AppCatalog catalog, AppDeta
                 app.description(),
                 details.picture(app.guid())
                         .map(it -> PublishedResources.PUBLISHED + "/" + app.guid() + "/picture?v=" + it.version())
-                        .orElse(null));
+                        .orElse(null),
+                runs.failedAt(app).orElse(null));
     }
 
     static PublishedVersion version(PublishedApp app, AppVersion version) {

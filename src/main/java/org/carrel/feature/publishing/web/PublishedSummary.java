@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param changed the time of the last deployment, or the creation time if the app was never deployed
 /// @param heldBack whether some of the app's owners or users cannot open it until an administrator marks it as trusted.
 ///     This happens only in path mode
+/// @param runFailedAt when the last run of a report's live version failed; absent unless that run failed
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedSummary(
         String guid,
@@ -25,4 +26,5 @@ public record PublishedSummary(
         boolean building,
         Instant changed,
         PublishedPermissions permissions,
-        boolean heldBack) {}
+        boolean heldBack,
+        @Nullable Instant runFailedAt) {}

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.carrel.support.FakePublishing.GUID;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.carrel.base.json.Json;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunHistory;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.support.FakeAgent;
 import org.carrel.support.FakePublishing;
@@ -21,6 +25,8 @@ import org.junit.jupiter.api.Test;
 /// Tests a report that is due every minute on three gateways. Each test starts one second before the first run.
 class RunCoordinatorTest {
     private static final Recurrence EVERY_MINUTE = new Recurrence(Recurrence.Frequency.MINUTES, 1, List.of(), "UTC");
+    private static final RunParameters NORTH = RunParameters.parse(Map.of("region", "north"));
+
     private final ScheduleFixture cluster = new ScheduleFixture(3);
     private final ScheduleFixture.Machine first = cluster.machines.get(0);
     private final ScheduleFixture.Machine second = cluster.machines.get(1);
@@ -28,7 +34,7 @@ class RunCoordinatorTest {
 
     @BeforeEach
     void schedule() throws Exception {
-        first.schedules.set(cluster.publishing.app, EVERY_MINUTE);
+        first.schedules.set(cluster.publishing.app, EVERY_MINUTE, RunParameters.NONE);
         cluster.replicate();
         cluster.clock.advance(Duration.ofSeconds(58));
         cluster.pass(1);
@@ -232,7 +238,7 @@ class RunCoordinatorTest {
         limit(Duration.ofMinutes(2), 1);
         cluster.pass(150);
         assertEachRanOnce(1);
-        assertThatThrownBy(() -> first.schedules.set(cluster.publishing.app, EVERY_MINUTE))
+        assertThatThrownBy(() -> first.schedules.set(cluster.publishing.app, EVERY_MINUTE, RunParameters.NONE))
                 .hasMessageContaining("at least 2 minutes");
     }
 
@@ -241,9 +247,9 @@ class RunCoordinatorTest {
         limit(Duration.ofMinutes(1), 1);
         first.schedules
                 .records()
-                .update("another", _ -> first.schedules.records().get(GUID).orElseThrow());
+                .plain().update("another", _ -> first.schedules.records().of(GUID));
         first.schedules.remove(cluster.publishing.app);
-        assertThatThrownBy(() -> first.schedules.set(cluster.publishing.app, EVERY_MINUTE))
+        assertThatThrownBy(() -> first.schedules.set(cluster.publishing.app, EVERY_MINUTE, RunParameters.NONE))
                 .hasMessageContaining("limit of 1");
     }
 
@@ -252,13 +258,14 @@ class RunCoordinatorTest {
         limit(Duration.ofMinutes(1), 0);
         cluster.pass(30);
         assertEachRanOnce(0);
-        assertThatThrownBy(() -> first.schedules.runNow(cluster.publishing.app, new UserId("ada"), first.name))
+        assertThatThrownBy(() -> first.schedules.runNow(
+                        cluster.publishing.app, new UserId("ada"), RunParameters.NONE, first.name))
                 .hasMessageContaining("turned schedules off");
     }
 
     @Test
     void an_interactive_app_cannot_be_scheduled() {
-        assertThatThrownBy(() -> first.schedules.set(new FakePublishing().app, EVERY_MINUTE))
+        assertThatThrownBy(() -> first.schedules.set(new FakePublishing().app, EVERY_MINUTE, RunParameters.NONE))
                 .hasMessageContaining("document or script");
     }
 
@@ -312,5 +319,50 @@ class RunCoordinatorTest {
 
     private String firstError() {
         return cluster.reported.getFirst().result().flatMap(RunResult::error).orElseThrow();
+    }
+
+    @Test
+    void a_schedule_with_parameters_is_hidden_from_older_gateways_and_can_be_removed() throws Exception {
+        
+        third.schedules.set(cluster.publishing.app, EVERY_MINUTE, NORTH);
+        cluster.replicate();
+        first.restart();
+        cluster.pass(20);
+        assertThat(first.schedules.records().plain().get(GUID).orElseThrow().recurrence())
+                .isEmpty();
+        second.schedules.remove(cluster.publishing.app);
+        cluster.pass(60);
+        assertThat(cluster.parameters).containsExactly(NORTH.json());
+        assertThat(first.schedules.parameters(GUID)).isEqualTo(RunParameters.NONE);
+    }
+
+    @Test
+    void a_run_whose_parameters_an_older_node_has_dropped_fails_instead_of_running() throws Exception {
+        Run run = first.schedules.runNow(cluster.publishing.app, new UserId("ada"), NORTH, first.name);
+        Run stripped = Json.readResponse(((ObjectNode) Json.tree(run)).putNull("parameters"), Run.class);
+        assertThat(new RunHistory(List.of(stripped))
+                        .merged(new RunHistory(List.of(run)))
+                        .runs())
+                .containsExactly(run);
+        first.isUp = false;
+        second.schedules.runs().save(GUID, stripped);
+        second.schedules.remove(cluster.publishing.app);
+        cluster.pass(40);
+        assertThat(cluster.executions).isEmpty();
+        assertThat(cluster.reported
+                        .getFirst()
+                        .result()
+                        .flatMap(RunResult::error)
+                        .orElseThrow())
+                .contains("cannot pass on the parameters");
+    }
+
+    @Test
+    void a_run_with_parameters_can_be_stopped() throws Exception {
+        Run run = first.schedules.runNow(cluster.publishing.app, new UserId("ada"), NORTH, first.name);
+        first.schedules.runs().stop(GUID, run, RunResult.CANCELED);
+        cluster.pass(1);
+        assertThat(cluster.reported.getFirst().result().flatMap(RunResult::error))
+                .contains(RunResult.CANCELED.text());
     }
 }

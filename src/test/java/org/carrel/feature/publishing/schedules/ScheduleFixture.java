@@ -4,6 +4,7 @@ import static org.carrel.support.FakePublishing.GUID;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.text.Message;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.feature.publishing.service.PublishedAppStore;
@@ -44,10 +46,14 @@ public final class ScheduleFixture {
     final List<Machine> machines;
     /// The ID of each job that was started, on any node.
     final List<String> executions = new ArrayList<>();
+    /// The parameters of each job that was started, as JSON.
+    final List<String> parameters = new ArrayList<>();
+
     final List<Run> reported = new ArrayList<>();
     ScheduleLimits limits = ScheduleLimits.DEFAULT;
     Duration runTime = Duration.ofSeconds(5);
     boolean isOwnerEnabled = true;
+    boolean hasOlderGateway;
 
     public ScheduleFixture(int count) {
         List<NodeName> names = IntStream.rangeClosed(1, count)
@@ -60,6 +66,15 @@ public final class ScheduleFixture {
 
     public List<Route> routes() {
         return new ScheduleResources(publishing, machines.getFirst().schedules, machines.getFirst()).routes();
+    }
+
+    public RunStore runs() {
+        return machines.getFirst().schedules.runs();
+    }
+
+    /// Lets the run in progress end.
+    public void finishRun() throws Exception {
+        pass(10);
     }
 
     public void addFinishedRun() throws IOException {
@@ -116,7 +131,7 @@ public final class ScheduleFixture {
             try {
                 PublishedAppStore apps = new PublishedAppStore(opened.map(PublishedAppStore.TYPE), Accounts.BY_NAME);
                 return new Schedules(
-                        apps.attach(opened.map(ScheduleRecord.TYPE)),
+                        ScheduleStore.open(opened, apps),
                         new RunStore(opened.map(RunStore.TYPE)),
                         _ -> Optional.of(publishing.app).filter(_ -> !publishing.deleted),
                         _ -> isOwnerEnabled,
@@ -138,6 +153,16 @@ public final class ScheduleFixture {
         @Override
         public NodeName local() {
             return name;
+        }
+
+        @Override
+        public URI portal() {
+            return URI.create("https://lab.example");
+        }
+
+        @Override
+        public boolean hasOlderGateway() {
+            return hasOlderGateway;
         }
 
         @Override
@@ -176,7 +201,10 @@ public final class ScheduleFixture {
                     Optional.empty(),
                     Optional.of(ArchiveStore.digest(name + job.id())),
                     Optional.empty());
-            if (jobs.putIfAbsent(job.id(), success) == null) executions.add(job.id());
+            if (jobs.putIfAbsent(job.id(), success) == null) {
+                executions.add(job.id());
+                parameters.add(job.environment().getOrDefault(RunParameters.VARIABLE, ""));
+            }
             if (losesStartResponse) throw new IOException("connection reset");
             return Optional.empty();
         }

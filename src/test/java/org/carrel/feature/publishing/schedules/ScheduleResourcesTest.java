@@ -119,4 +119,73 @@ class ScheduleResourcesTest {
                     .isEqualTo(404);
         }
     }
+
+    private static String daily(String parameters) {
+        return "{'frequency':'daily','time':'07:30','zone':'UTC','parameters':" + parameters + "}";
+    }
+
+    @Test
+    void a_schedule_keeps_its_parameters_until_they_are_replaced() throws Exception {
+        post("/schedule", daily("{'n':1.5,'all':true,'in':['a',2]}"));
+        post("/schedule", ScheduleFixture.DAILY);
+        assertThat(get("/schedule").at("/schedule/parameters"))
+                .hasToString("{\"all\":true,\"in\":[\"a\",2],\"n\":1.5}");
+        post("/schedule", daily("{}"));
+        assertThat(get("/schedule").get("schedule").has("parameters")).isFalse();
+    }
+
+    @Test
+    void a_manual_run_uses_its_own_parameters_or_those_of_the_schedule() throws Exception {
+        post("/schedule", daily("{'a':1}"));
+        post("/custom-runs", "{'parameters':{'b':2}}");
+        fixture.schedules.finishRun();
+        post("/runs", "{}");
+        fixture.schedules.finishRun();
+        assertThat(fixture.schedules.parameters).containsExactly("{\"b\":2}", "{\"a\":1}");
+        assertThat(get("/runs").at("/items/1/parameters")).hasToString("{\"b\":2}");
+    }
+
+    @Test
+    void invalid_parameters_are_refused() throws Exception {
+        for (String parameters : List.of(
+                "{'a b':1}",
+                "{'':1}",
+                "{'a':null}",
+                "{'a':[[1]]}",
+                "{'a':1e999}",
+                "{'a':{'tag':'!expr','value':'1'}}",
+                "{'a':'" + "x".repeat(2000) + "'}")) {
+            assertThat(post("/schedule", daily(parameters)).status())
+                    .as(parameters)
+                    .isEqualTo(400);
+            assertThat(post("/custom-runs", "{'parameters':" + parameters + "}").status())
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void parameters_are_refused_where_they_could_be_ignored() throws Exception {
+        fixture.schedules.hasOlderGateway = true;
+        assertThat(post("/runs", "{'parameters':{'a':1}}").status()).isEqualTo(400);
+        assertThat(post("/schedule", daily("{'a':1}")).status()).isEqualTo(409);
+        assertThat(post("/schedule", daily("{}")).status()).isEqualTo(200);
+    }
+
+    @Test
+    void an_administrator_may_repeat_the_parameters_but_not_choose_them() throws Exception {
+        fixture.schedules.publishing.refusesAdministrators = true;
+        post("/schedule", daily("{'a':1}"));
+        assertThat(postAsAdministrator("/schedule", daily("{'a':2}"))).isEqualTo(403);
+        assertThat(postAsAdministrator("/custom-runs", "{'parameters':{'a':2}}"))
+                .isEqualTo(403);
+        assertThat(postAsAdministrator("/schedule", daily("{'a':1}"))).isEqualTo(200);
+    }
+
+    private int postAsAdministrator(String path, String json) throws Exception {
+        return fixture.sendWithCsrf(TestRequest.post(APP + path)
+                        .json(json.replace('\'', '"'))
+                        .as("root", "admin")
+                        .with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED))
+                .status();
+    }
 }

@@ -63,6 +63,7 @@ import org.carrel.feature.publishing.outputs.Subscriptions;
 import org.carrel.feature.publishing.runs.Run;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunHistory;
+import org.carrel.feature.publishing.runs.RunParameters;
 import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.session.StartResult;
@@ -89,6 +90,7 @@ class RunOutputsTest {
     private PublishingFixture lab;
     private PublishingFixture.Machine gateway;
     private String guid;
+    private Map<String, String> environment = Map.of();
     private LocalRuns executor;
     private RunStore runs;
     private OutputFiles outputs;
@@ -213,6 +215,32 @@ class RunOutputsTest {
 
         assertThat(resultOf("queued").error()).contains("error ***");
         assertThat(renderer.lastSecrets).containsOnlyKeys("NEW");
+    }
+
+    @Test
+    void a_queued_run_keeps_its_parameters_through_a_restart() throws Exception {
+        for (String job : List.of("a", "b")) start(job);
+        await(() -> renderer.starts.get() == 2);
+        environment = Map.of(RunParameters.VARIABLE, "{\"year\":2025}");
+        start("queued");
+        restart();
+        renderer.endings.addAll(Collections.nCopies(3, "high tide"));
+        resultOf("queued");
+        assertThat(renderer.lastEnvironment).isEqualTo(environment);
+    }
+
+    @Test
+    void a_report_is_marked_while_the_last_run_of_its_live_version_has_failed() throws Exception {
+        gateway.catalog.showFailedRuns(runs::failedAt);
+        run("error");
+        run("monday");
+        assertThat(gateway.catalog.runFailedAt(app().app())).isEmpty();
+        Run failed = run("error");
+        runs.save(guid, Run.of(Instant.EPOCH, Optional.empty(), live().id(), failed.claim()));
+        assertThat(gateway.catalog.runFailedAt(app().app()))
+                .isEqualTo(failed.result().map(RunResult::at));
+        deploy(upload("two"));
+        assertThat(gateway.catalog.runFailedAt(app().app())).isEmpty();
     }
 
     @Test
@@ -562,14 +590,14 @@ class RunOutputsTest {
     }
 
     private void start(String job) throws Exception {
-        assertThat(executor.start(new RunExecutor.Job(job, app(), live().id(), 60)))
+        assertThat(executor.start(new RunExecutor.Job(job, app(), live().id(), 60, environment)))
                 .isEmpty();
     }
 
     private void startFor(String publisher, String job) throws Exception {
         ObjectNode app = ((ObjectNode) Json.tree(app())).set("publisher", Json.tree(new UserId(publisher)));
-        assertThat(executor.start(
-                        new RunExecutor.Job(job, Json.readResponse(app, PublishedApp.class), live().id(), 60)))
+        assertThat(executor.start(new RunExecutor.Job(
+                        job, Json.readResponse(app, PublishedApp.class), live().id(), 60, environment)))
                 .isEmpty();
     }
 
@@ -612,6 +640,7 @@ class RunOutputsTest {
         final Map<SessionId, Path> running = new ConcurrentHashMap<>();
         final AtomicInteger starts = new AtomicInteger();
         volatile Map<String, SecretValue> lastSecrets = Map.of();
+        volatile Map<String, String> lastEnvironment = Map.of();
 
         @Override
         public Optional<String> problem(AppVersion version) {
@@ -619,9 +648,15 @@ class RunOutputsTest {
         }
 
         @Override
-        public Handle start(SessionId id, AppVersion version, BuildContext context, Path outputFile) {
+        public Handle start(
+                SessionId id,
+                AppVersion version,
+                Map<String, String> environment,
+                BuildContext context,
+                Path outputFile) {
             running.put(id, outputFile);
             lastSecrets = context.secrets();
+            lastEnvironment = environment;
             starts.incrementAndGet();
             return new Handle("fake", 1, Map.of());
         }
