@@ -98,7 +98,8 @@ final class PortalSampleData {
                         null,
                         null,
                         null,
-                        null, null));
+                        null,
+                        null));
     }
 
     private static AppInfo app(
@@ -123,7 +124,8 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
-                null, null);
+                null,
+                null);
     }
 
     List<SessionInfo> sessions() {

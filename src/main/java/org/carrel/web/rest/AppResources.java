@@ -196,7 +196,9 @@ public record AppResources(
                 null,
                 null,
                 null,
-                null, null, null);
+                null,
+                null,
+                null);
     }
 
     private @Nullable String logoUrl(AppId app) {

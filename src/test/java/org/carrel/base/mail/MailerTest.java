@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import jakarta.mail.Multipart;
 import jakarta.mail.Session;
 import jakarta.mail.internet.MimeMessage;
 import java.io.ByteArrayInputStream;
@@ -63,6 +64,31 @@ class MailerTest {
             assertThat(mail.getFrom()).extracting(Object::toString).containsExactly("Carrel <carrel@lab.example>");
             assertThat(mail.getContent().toString().strip())
                     .isEqualToNormalizingNewlines("Müller\n.\nMAIL FROM:<eve>  end");
+        }
+    }
+
+    @Test
+    void an_email_can_have_html_with_images_and_attachments() throws Exception {
+        byte[] content = "a,b\n.\n".getBytes(StandardCharsets.UTF_8);
+        Mail.Source source = () -> new ByteArrayInputStream(content);
+        try (SmtpServer server = new SmtpServer(Optional.empty())) {
+            Mailer.create(settingsFor(server, false, Optional.empty(), Optional.empty()))
+                    .send(new Mail(
+                            ADA,
+                            "",
+                            "marée",
+                            Optional.of("<b>marée</b>"),
+                            List.of(new Mail.Part("img1.png", source)),
+                            List.of(new Mail.Part("marée\n\"1\".csv", source))));
+            var mixed = (Multipart) parsed(server.mails().getFirst()).getContent();
+            var alternative = (Multipart) mixed.getBodyPart(0).getContent();
+            var related = (Multipart) alternative.getBodyPart(1).getContent();
+            assertThat(alternative.getBodyPart(0).getContent()).isEqualTo("marée");
+            assertThat(related.getBodyPart(0).getContent()).isEqualTo("<b>marée</b>");
+            assertThat(related.getBodyPart(1).getHeader("Content-ID")).containsExactly("<img1.png>");
+            assertThat(related.getBodyPart(1).getContentType()).startsWith("image/png");
+            assertThat(mixed.getBodyPart(1).getFileName()).isEqualTo("marée \"1\".csv");
+            assertThat(mixed.getBodyPart(1).getInputStream()).hasBinaryContent(content);
         }
     }
 

@@ -142,6 +142,7 @@ class OpenApiTest {
                         Boolean.compare(a.method().equals("DELETE"), b.method().equals("DELETE")))
                 .toList();
         for (Route route : routes) {
+            if (route.id().equals("startCustomRun")) fixture.schedules.finishRun();
             Optional<TestRequest> ofAssignment = fixture.assignments.sampleRequest(route);
             Answer answer = fixture.api.answer(fixture.teaching
                     .sampleRequest(route)
@@ -210,7 +211,7 @@ class OpenApiTest {
                 .isEmpty();
     }
 
-    private TestRequest requestFor(Route route) throws Exception {
+    private TestRequest requestFor(Route route) {
         if (route.id().equals("startTestSession"))
             return FakeRevisions.sampleRequest(route).json("{\"app\":\"faithful\"}");
         if (route.access() == AccessRule.LOCAL_SOCKET) return FakeRevisions.sampleRequest(route);
@@ -235,7 +236,6 @@ class OpenApiTest {
         if (route.id().equals("setPublishedOption"))
             return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .json("{\"name\":\"origins\",\"add\":[\"*\"]}");
-        if (route.id().equals("startCustomRun")) fixture.schedules.finishRun();
         if (route.id().equals("setSchedule"))
             return request.with(ApiProtocol.CONFIRMATION_HEADER, RestApiFixture.CONFIRMED)
                     .json(ScheduleFixture.DAILY);

@@ -72,7 +72,7 @@ public record SmtpMailer(MailSettings settings) implements Mailer {
         message.setRecipient(
                 Message.RecipientType.TO, new InternetAddress(mail.to().value()));
         message.setSubject(mail.subject(), UTF_8);
-        message.setText(mail.text(), UTF_8);
+        MimeBody.fill(message, mail);
         message.setSentDate(new Date());
         // This header suppresses out-of-office replies (RFC 3834).
         message.setHeader("Auto-Submitted", "auto-generated");

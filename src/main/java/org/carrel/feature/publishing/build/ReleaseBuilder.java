@@ -11,6 +11,7 @@ import org.carrel.config.catalog.ShinyFiles;
 import org.carrel.domain.Digest;
 import org.carrel.domain.app.Hosting;
 import org.carrel.domain.text.Message;
+import org.carrel.feature.publishing.metadata.ReportMetadata;
 import org.carrel.feature.publishing.model.InstalledPackage;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
@@ -38,6 +39,7 @@ record ReleaseBuilder(
             jobRunner.log().info(rendering.verb() + " " + entry + ".");
             files = jobRunner.runRequired(BuildStep.render(manifest, files, entry, archives));
             entry = firstPage(jobRunner.filesOf(files));
+            ReportMetadata.read(jobRunner.filesOf(files).root(), entry).notes().forEach(jobRunner.log()::info);
         }
         // Static pages need no packages at run time. The packages are still listed, so that other nodes add them to
         // their caches.

@@ -15,6 +15,8 @@ import org.carrel.cluster.content.ContentUser;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
 import org.carrel.domain.content.RetryPace;
+import org.carrel.feature.publishing.metadata.ReportEmail;
+import org.carrel.feature.publishing.metadata.ReportMetadata;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Output;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -143,6 +145,12 @@ public final class OutputFiles implements ContentUser {
                 .map(Output::files)
                 .filter(parts.archives()::has)
                 .findFirst();
+    }
+
+    ReportEmail emailOf(Output output) throws PublishRefusal, IOException, InterruptedException {
+        Path directory = directory(output);
+        return ReportMetadata.read(directory, parts.renderer().startPage(directory))
+                .email();
     }
 
     private void changed(String guid, RunHistory history) {

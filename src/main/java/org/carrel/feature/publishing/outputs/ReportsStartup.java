@@ -39,12 +39,11 @@ public final class ReportsStartup {
                 queue,
                 StateDirectory.AGENT.in(node.settings).resolve("outbox"),
                 node.settings.portal(),
-                apps,
+                reports,
                 subscriptions,
                 addresses,
                 notices,
                 node.users.statuses,
-                reports.pathMode(),
                 node.time)));
         mail.ifPresent(it -> node.extensions.provide(RunListener.class, it));
         resources = new ReportResources(reports, subscriptions, addresses, mail, node.audit);

@@ -15,6 +15,7 @@ import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.session.Handle;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.metadata.ReportMetadata;
 import org.carrel.feature.publishing.model.InstalledPackage;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
@@ -130,7 +131,10 @@ final class RunProcess {
         parts.renderer().remove(launch.id(), launch.handle());
         pending = pending.withoutLaunch();
         Digest output = storeOutput(launch);
-        parts.renderer().startPage(parts.files().tree(output));
+        Path directory = parts.files().tree(output);
+        ReportMetadata.read(directory, parts.renderer().startPage(directory))
+                .notes()
+                .forEach(context.log()::info);
         return output;
     }
 

@@ -85,12 +85,11 @@ public final class ReportFixture {
                     new MailQueue(sent::add, 60_000, clock),
                     Path.of("target/outbox"),
                     URI.create("https://lab.example"),
-                    apps,
+                    reports,
                     subscriptions,
                     addresses,
                     apps.attach(store.map(ReportMail.TYPE)),
                     users,
-                    false,
                     clock));
             routes = new ReportResources(reports, subscriptions, addresses, Optional.of(mail), audit).routes();
         } catch (IOException failed) {

@@ -247,7 +247,8 @@ class RunCoordinatorTest {
         limit(Duration.ofMinutes(1), 1);
         first.schedules
                 .records()
-                .plain().update("another", _ -> first.schedules.records().of(GUID));
+                .plain()
+                .update("another", _ -> first.schedules.records().of(GUID));
         first.schedules.remove(cluster.publishing.app);
         assertThatThrownBy(() -> first.schedules.set(cluster.publishing.app, EVERY_MINUTE, RunParameters.NONE))
                 .hasMessageContaining("limit of 1");
@@ -323,7 +324,7 @@ class RunCoordinatorTest {
 
     @Test
     void a_schedule_with_parameters_is_hidden_from_older_gateways_and_can_be_removed() throws Exception {
-        
+
         third.schedules.set(cluster.publishing.app, EVERY_MINUTE, NORTH);
         cluster.replicate();
         first.restart();

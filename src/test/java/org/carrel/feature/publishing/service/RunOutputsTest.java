@@ -50,6 +50,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.metadata.ReportMetadata;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Output;
 import org.carrel.feature.publishing.model.Permissions;
@@ -68,6 +69,7 @@ import org.carrel.feature.publishing.runs.RunResult;
 import org.carrel.feature.publishing.runs.RunStore;
 import org.carrel.session.StartResult;
 import org.carrel.support.Await;
+import org.carrel.support.TarGz;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,12 +127,11 @@ class RunOutputsTest {
                 queue,
                 directory.resolve("outbox"),
                 URI.create("https://lab.example"),
-                gateway.appStore,
+                new Reports(gateway.appStore, runs, outputs, false),
                 subscriptions,
                 addresses,
                 notices,
                 users,
-                false,
                 lab.clock));
         mail = openMail.get();
         guid = gateway.publishing.create(BEN, "tides", "Tides").guid();
@@ -440,16 +441,41 @@ class RunOutputsTest {
     }
 
     @Test
+    void each_run_sends_its_own_email_unless_it_is_suppressed_or_its_output_is_deleted() throws Exception {
+        holdEmails();
+        mail.finished(app(), run("{'rsc_email_subject':'Flood','rsc_email_body_html':'<body>Run</body>'}"));
+        mail.finished(app(), run("{'rsc_email_subject':'No flood','rsc_email_suppress_scheduled':true}"));
+        mail.finished(app(), run("{'rsc_email_subject':'Leak'}"));
+        runs.deleteOutput(guid, runs.of(guid).runs().getFirst());
+        mail.finished(app(), run("{'rsc_email_body_text':'Storm'}"));
+        mailAccepted.complete(true);
+        Mail flood = nextMail();
+        assertThat(flood.subject()).isEqualTo("Flood");
+        assertThat(flood.html().orElseThrow()).containsSubsequence("Run", "/reports/" + guid, "</body>");
+        assertThat(nextMail().text()).startsWith("Storm").contains("/reports/" + guid);
+    }
+
+    @Test
+    void an_email_that_outlasts_its_output_becomes_the_standard_email() throws Exception {
+        holdEmails();
+        Run flood = run("{'rsc_email_subject':'Flood'}");
+        mail.finished(app(), flood);
+        for (int i = 0; i < RunHistory.SUCCESSES_KEPT; i++) save(flood.result().orElseThrow());
+        mailAccepted.complete(true);
+        assertThat(nextMail().subject()).isEqualTo("Updated: Tides");
+    }
+
+    @Test
     void an_email_that_waits_during_a_restart_is_sent_afterward() throws Exception {
         subscriptions.add(guid, ADA);
         mailRefusals.add(new TemporaryMailException("421 try again later"));
-        mail.finished(app(), run("monday"));
+        mail.finished(app(), run("{'rsc_email_subject':'Flood'}"));
         Await.until("the email is deferred", mailRefusals::isEmpty);
         queue.close();
 
         queue = new MailQueue(this::send, 60_000, lab.clock);
         openMail.get().resume();
-        assertThat(nextMail().to()).hasToString("ada@lab.example");
+        assertThat(nextMail().subject()).isEqualTo("Flood");
         Await.until(
                 "no further restart repeats it",
                 () -> directory.resolve("outbox").toFile().list().length == 0);
@@ -496,6 +522,14 @@ class RunOutputsTest {
         if (!mailRefusals.isEmpty()) throw mailRefusals.remove();
         sent.add(email);
         mailAccepted.join();
+    }
+
+    /// Subscribes ada, and keeps the mail server busy until `mailAccepted` is completed.
+    private void holdEmails() throws Exception {
+        subscriptions.add(guid, ADA);
+        mailAccepted = new CompletableFuture<>();
+        mail.finished(app(), run("monday"));
+        nextMail();
     }
 
     private Mail nextMail() throws InterruptedException {
@@ -635,6 +669,7 @@ class RunOutputsTest {
     }
 
     /// A process prints the next of the `endings`. It fails if that text starts with "error", and otherwise outputs it.
+    /// A JSON object also becomes the metadata.
     private static final class FakeRenderer implements Renderer {
         final BlockingQueue<String> endings = new LinkedBlockingQueue<>();
         final Map<SessionId, Path> running = new ConcurrentHashMap<>();
@@ -668,7 +703,9 @@ class RunOutputsTest {
             while ((text = endings.poll(2, TimeUnit.MILLISECONDS)) == null) stopCheck.run();
             context.log().output(text);
             if (text.startsWith("error")) throw PublishRefusal.badRequest(text);
-            Files.write(running.get(id), PublishingFixture.bundle(text).readAllBytes());
+            TarGz output = new TarGz().file("app.R", text);
+            if (text.startsWith("{")) output.file(ReportMetadata.FILE, text.replace('\'', '"'));
+            Files.write(running.get(id), output.bytes());
         }
 
         @Override
