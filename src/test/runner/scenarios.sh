@@ -26,6 +26,13 @@ scenario_rolling_upgrade() { junit RollingUpgradeTest nodes=3 "rounds=$(size 5 1
 # Upgrade three nodes from each release under open pages, and revoke rights while versions are mixed.
 scenario_upgrade_from_release() { from_each_release junit ClusterInUseTest,MixedVersionsTest; }
 
+# Call Carrel from a run and an API on an agent, through restarts and beside a gateway of the last release.
+scenario_content_keys() {
+    need_packages python3-werkzeug python3-pip
+    build_release "$ROOT" "${RELEASES%% *}"
+    junit ContentCallsCarrelTest "from=$older"
+}
+
 # Let an upgrade from each release fail, repeat it, and try to go back.
 scenario_downgrade() { from_each_release junit BackAndForthTest; }
 

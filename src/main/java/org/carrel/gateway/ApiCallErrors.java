@@ -32,7 +32,7 @@ final class ApiCallErrors {
         return error(503, message).with("Retry-After", Integer.toString(retrySeconds));
     }
 
-    private static Answer.Whole error(int status, String message) {
+    static Answer.Whole error(int status, String message) {
         return sandboxed(Answer.json(status, Json.bytes(new Body(message))));
     }
 }

@@ -200,6 +200,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
             case RoutingDecision.Script(var script) -> SharedScriptExchange.start(this, script);
             case RoutingDecision.Reply(var answer) -> ResponseEncoder.reply(this, request, answer);
             case RoutingDecision.Upgrade(var taker, var head) -> transferTo(taker, head);
+            case RoutingDecision.Tunnel(var taker) -> {
+                reader.unreadHead();
+                transferTo(taker);
+            }
         }
     }
 
@@ -339,14 +343,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
 
     @Override
     public void transferTo(Consumer<Channel> initializer, String head) {
+        onResponseStart(101);
+        write(ByteBufUtil.writeAscii(channel.alloc(), head));
+        channel.flush();
+        transferTo(initializer);
+    }
+
+    private void transferTo(Consumer<Channel> initializer) {
         worker.clients.remove(this);
         channel.closeFuture().addListener(_ -> {
             loop.parts.leave(identity.peer);
             loop.parts.metrics.connections(-1);
         });
-        onResponseStart(101);
-        write(ByteBufUtil.writeAscii(channel.alloc(), head));
-        channel.flush();
         stage = Stage.RELAY;
         transferred = true;
         ChannelHandlerContext context = channel.pipeline().context(this);
@@ -470,7 +478,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Swi
     }
 
     private void handOverIdle(GatewayHandoff to) {
-        if (identity.isLocal()) { // The next command will connect to the new process.
+        if (identity.isLocal() || identity.isTunneled) { // The client will connect to the new process.
             channel.close();
             return;
         }

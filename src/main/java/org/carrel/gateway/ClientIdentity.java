@@ -1,6 +1,7 @@
 package org.carrel.gateway;
 
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Locale;
@@ -21,10 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// Determines the user, client address and scheme of the requests on one connection, taking trusted proxies into
 /// account.
 final class ClientIdentity {
+    /// Marks a connection that another node has tunneled to this gateway.
+    static final AttributeKey<Boolean> TUNNELED = AttributeKey.valueOf("carrel.tunneled");
+
     private static final RequestId NO_REQUEST_ID = new RequestId("-");
 
     final Channel channel;
     final InetAddress peer;
+    final boolean isTunneled;
     private final EventLoopContext loop;
     /// The fixed identity of a client on the node's local socket, otherwise null.
     private final @Nullable Known local;
@@ -37,11 +42,20 @@ final class ClientIdentity {
         this.channel = channel;
         this.peer = peer;
         this.local = local;
-        this.isProxy = local == null && loop.parts.isTrusted(peer);
+        this.isTunneled = channel.hasAttr(TUNNELED);
+        this.isProxy = local == null && !isTunneled && loop.parts.isTrusted(peer);
     }
 
     boolean isLocal() {
         return local != null;
+    }
+
+    /// Returns whether a program on this machine sent the request over plain HTTP, and not through a reverse proxy.
+    boolean isPlainFromThisMachine(RawRequest request) {
+        return !encrypted
+                && !request.fields().has("x-forwarded-for")
+                && channel.localAddress() instanceof InetSocketAddress here
+                && (peer.isLoopbackAddress() || peer.equals(here.getAddress()));
     }
 
     /// Records whether the connection uses TLS, which is known once the first bytes have arrived.

@@ -123,7 +123,7 @@ final class ClientStream implements GatewayClient, ServerStream.Listener, Stream
             case RoutingDecision.File(var file) -> FileExchange.start(this, request, file);
             case RoutingDecision.Script(var script) -> SharedScriptExchange.start(this, script);
             case RoutingDecision.Reply(var reply) -> ResponseEncoder.reply(this, request, reply);
-            case RoutingDecision.Upgrade _ ->
+            case RoutingDecision.Upgrade _, RoutingDecision.Tunnel _ ->
                 throw new IllegalStateException("an HTTP/2 stream cannot request a protocol upgrade");
         }
         resume();

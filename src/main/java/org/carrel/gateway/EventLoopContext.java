@@ -11,7 +11,9 @@ import org.carrel.gateway.http1.BadMessageException;
 import org.carrel.gateway.http1.ByteArrayBuilder;
 import org.carrel.gateway.http1.RawRequest;
 import org.carrel.gateway.http1.RawResponse;
+import org.carrel.peer.transport.ContentTunnel;
 import org.carrel.peer.transport.RemoteConnections;
+import org.jspecify.annotations.Nullable;
 
 /// The clock, buffers and request ID generator that the requests on one event loop share. Only that event loop uses
 /// them, so request handling needs no locks.
@@ -26,6 +28,7 @@ final class EventLoopContext {
     final SplicePipe splice = new SplicePipe();
     private final String idPrefix = RandomBytes.hex(5);
     private final Optional<RemoteConnections> remote;
+    private @Nullable ContentTunnel contentTunnel;
     private RawRequest request;
     private byte[] responseHead = new byte[1024];
     private long ids;
@@ -59,7 +62,14 @@ final class EventLoopContext {
                 "cannot reach a session on another node because this node has no cluster key"));
     }
 
+    ContentTunnel contentTunnel() {
+        if (contentTunnel == null)
+            contentTunnel = new ContentTunnel(executor, transport.tcp(), parts.trust.orElseThrow());
+        return contentTunnel;
+    }
+
     void end() {
+        if (contentTunnel != null) contentTunnel.close();
         remote.ifPresent(RemoteConnections::close);
         splice.close();
     }

@@ -10,11 +10,13 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.unix.UnixChannel;
+import io.netty.util.NetUtil;
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.Identities;
 import org.carrel.cluster.trust.ClusterTrust;
@@ -32,6 +35,7 @@ import org.carrel.domain.route.Addresses;
 import org.carrel.gateway.restart.HandedConnection;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.restart.SocketDescriptors;
+import org.carrel.peer.transport.ContentTunnel;
 import org.carrel.peer.transport.FrontTunnels;
 import org.carrel.peer.transport.PeerWebSocketEndpoint;
 import org.carrel.session.access.Admission;
@@ -56,6 +60,7 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
     private final MultiThreadIoEventLoopGroup group;
     private final Map<EventExecutor, GatewayWorker> workers;
     private final List<Channel> listeners = new ArrayList<>();
+    private final ContentTunnelListener contentListener;
     private Optional<LocalListener> local = Optional.empty();
     private boolean closed;
 
@@ -64,6 +69,8 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         this.parts = parts;
         this.group = group;
         this.workers = workers;
+        this.contentListener =
+                new ContentTunnelListener(bootstrap(Optional.empty(), Transport.best(parts.settings.nativeEpoll())));
     }
 
     /// Preloads Netty's native library and buffer pool, so that `listen` is faster. The call is optional and may
@@ -143,9 +150,8 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         return gateway;
     }
 
-    private void bind(InetSocketAddress address, Optional<ListeningSocket> ready, Transport transport)
-            throws IOException {
-        ServerBootstrap bootstrap = new ServerBootstrap()
+    private ServerBootstrap bootstrap(Optional<ListeningSocket> ready, Transport transport) {
+        return new ServerBootstrap()
                 .group(group)
                 .channelFactory(() -> transport.server(ready.map(ListeningSocket::descriptor)))
                 .option(ChannelOption.AUTO_READ, false)
@@ -161,6 +167,11 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
                         initClient(channel);
                     }
                 });
+    }
+
+    private void bind(InetSocketAddress address, Optional<ListeningSocket> ready, Transport transport)
+            throws IOException {
+        ServerBootstrap bootstrap = bootstrap(ready, transport);
         var bound = (ready.isPresent() ? bootstrap.register() : bootstrap.bind(address)).awaitUninterruptibly();
         if (!bound.isSuccess())
             throw new IOException(
@@ -192,7 +203,7 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
             else channel.close();
             return;
         }
-        parts.offerTls(channel);
+        if (!channel.hasAttr(ClientIdentity.TUNNELED)) parts.offerTls(channel);
         channel.pipeline().addLast(new ClientConnection(worker, channel, from.getAddress(), null));
     }
 
@@ -217,6 +228,30 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
 
     public void setPublishedApis(PublishedApis apis) {
         parts.apis = apis;
+    }
+
+    /// Passes the requests of published content to another node while this node lacks the gateway role.
+    /// @param gateways returns the peers to try, and may block
+    public void tunnelContentUnless(BooleanSupplier isGateway, Supplier<List<SocketAddress>> gateways) {
+        parts.otherGateways = gateways;
+        parts.hasGatewayRole = isGateway;
+    }
+
+    public ContentTunnel.Listener contentListener() {
+        return contentListener;
+    }
+
+    /// Returns the URL at which published content on this machine reaches the gateway.
+    public String localUrl() {
+        InetSocketAddress address = addresses().stream()
+                .filter(it ->
+                        it.getAddress().isAnyLocalAddress() || it.getAddress().isLoopbackAddress())
+                .findFirst()
+                .orElse(address());
+        return "http://"
+                + (address.getAddress().isAnyLocalAddress()
+                        ? "127.0.0.1:" + address.getPort()
+                        : NetUtil.toSocketAddressString(address));
     }
 
     public void setHttpChallenges(HttpChallenges challenges) {
@@ -256,6 +291,7 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
     public GatewayHandoff startHandoff() throws IOException {
         GatewayHandoff handoff = new GatewayHandoff(this, duplicateListeners());
         parts.leave();
+        contentListener.close();
         for (Channel listener : listeners) listener.close().awaitUninterruptibly();
         local.ifPresent(LocalListener::close);
         return handoff;
@@ -309,6 +345,7 @@ public final class Gateway implements GatewayHandoff.OldGateway, AutoCloseable {
         }
         long startNanos = System.nanoTime();
         parts.drain();
+        contentListener.close();
         for (Channel listener : listeners) listener.close().awaitUninterruptibly();
         local.ifPresent(LocalListener::close);
         // A client's traffic may pass through one of the peer connections that are closed below. Drain the clients

@@ -5,8 +5,11 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
+import java.net.SocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.carrel.auth.identity.Identities;
 import org.carrel.cluster.trust.ClusterTrust;
@@ -54,10 +57,12 @@ final class GatewayContext {
     volatile PublishedApis apis = PublishedApis.NONE;
 
     volatile HttpChallenges challenges = HttpChallenges.NONE;
+    volatile BooleanSupplier hasGatewayRole = () -> true;
+    volatile Supplier<List<SocketAddress>> otherGateways = List::of;
     /// Connects WebSocket clients on the gateway's public port to TCP fronts.
     volatile FrontTunnels tunnels = FrontTunnels.NONE;
 
-    /// The client connections that were transferred to TCP fronts.
+    /// The client connections that were transferred to TCP fronts or to another gateway.
     final ChannelGroup tunnelled = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     private volatile boolean draining;

@@ -17,14 +17,18 @@ final class IdentityHeaders {
     private IdentityHeaders() {}
 
     /// @param isApiCall whether to omit the headers of Shiny Server and ShinyProxy, which would only slow an API down
-    static List<Header> of(Principal principal, InetAddress remote, UrlMapping way, boolean isApiCall) {
+    static List<Header> of(Principal caller, InetAddress remote, UrlMapping way, boolean isApiCall) {
+        // An API must recognize a calling item across its versions.
+        Principal principal = caller.callingItem().map(Principal::ofItem).orElse(caller);
         String groups = principal.groups().stream().sorted().collect(Collectors.joining(","));
         List<Header> identity = new ArrayList<>();
         identity.add(new Header("X-Forwarded-For", remote.getHostAddress()));
         identity.add(new Header("X-Forwarded-Proto", way.scheme()));
         identity.add(new Header("X-Forwarded-Host", way.authority()));
         if (way.stripsPrefix() && !way.prefix().isEmpty()) identity.add(new Header("X-Forwarded-Prefix", way.prefix()));
-        if (!(principal.user() instanceof UserId)) return identity; // The user is anonymous.
+        boolean isAnonymous =
+                !(principal.user() instanceof UserId) && principal.callingItem().isEmpty();
+        if (isAnonymous) return identity;
         identity.add(new Header("X-Carrel-User", principal.user().value()));
         identity.add(new Header("X-Carrel-Groups", groups));
         String credentials = credentials(principal);

@@ -59,6 +59,17 @@ final class RequestReader {
         return true;
     }
 
+    /// Puts the current head back in front of the unprocessed bytes.
+    void unreadHead() {
+        ByteBuf rest = waiting();
+        ByteBuf all = allocator
+                .directBuffer(headLength + rest.readableBytes())
+                .writeBytes(head, 0, headLength)
+                .writeBytes(rest);
+        release();
+        pending = all;
+    }
+
     /// Parses the current request head.
     void parse(RawRequest into) throws BadMessageException {
         into.parse(head, headLength);

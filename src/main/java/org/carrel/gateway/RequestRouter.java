@@ -54,6 +54,13 @@ final class RequestRouter {
     RoutingDecision route(ClientIdentity client, RawRequest request) throws BadMessageException {
         if (request.isMethod("TRACE") || request.isMethod("CONNECT"))
             throw new BadMessageException(405, "this HTTP method is not supported");
+        if (ContentKeyRouter.appliesTo(client, request)) {
+            Optional<RoutingDecision> intercepted = ContentKeyRouter.intercept(loop, client, request);
+            if (intercepted.isPresent()) return intercepted.get();
+            // CONNECT_SERVER is the address of a node, which the portal's host names and certificate need not cover.
+            if (client.isTunneled || client.isPlainFromThisMachine(request))
+                return route(client, request, new Destination.Portal());
+        }
         Destination destination =
                 parts.addresses.get().locate(request.host(), request.authority(), request.path(), request.query());
         if (client.isLocal()) requireApiPath(destination, request);

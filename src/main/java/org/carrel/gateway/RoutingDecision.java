@@ -86,6 +86,9 @@ sealed interface RoutingDecision {
         }
     }
 
+    /// Transfers the connection to another handler, which also receives the current request.
+    record Tunnel(Consumer<Channel> initializer) implements RoutingDecision {}
+
     /// Upgrades the connection and transfers it to a non-HTTP handler.
     /// @param initializer adds the handlers that receive further input
     /// @param head the upgrade response to send to the client

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.carrel.domain.app.ContentKey;
 import org.carrel.domain.app.SecretValue;
 
 /// Hides a workload's environment variables and working directory from other users of the machine.
@@ -27,6 +28,7 @@ public final class PrivateEnvironment {
         Map<String, String> variables = new TreeMap<>();
         secrets.forEach((name, secret) -> variables.put(name, secret.value()));
         variables.putAll(spec.environment());
+        variables.putAll(ContentKey.proxyExemption(variables));
         StringBuilder settings = new StringBuilder();
         if (!spec.directory().isEmpty())
             settings.append("cd ").append(quoted(spec.directory())).append(" || exit 98\n");

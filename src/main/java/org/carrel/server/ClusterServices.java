@@ -40,6 +40,7 @@ import org.carrel.config.Settings;
 import org.carrel.domain.machine.NodeId;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.membership.Candidate;
+import org.carrel.gateway.Gateway;
 import org.carrel.gateway.restart.ListeningSocket;
 import org.carrel.gateway.restart.SocketDescriptors;
 import org.carrel.peer.legacy.LegacyBridge;
@@ -102,7 +103,8 @@ public final class ClusterServices implements AutoCloseable {
     private final Optional<SessionTransport> transport;
 
     /// The components that forward session connections from and to other nodes.
-    private record SessionTransport(PeerCalls calls, PeerServer peerServer, ClusterAdmission admission) {}
+    private record SessionTransport(
+            PeerCalls calls, PeerServer peerServer, ClusterAdmission admission, KnownPeers peers) {}
 
     private interface InitialSync {
         void await(long deadline) throws InterruptedException;
@@ -247,7 +249,7 @@ public final class ClusterServices implements AutoCloseable {
             sessions = new ClusterSessions(agent, neighbours, others);
             ClusterAdmission gate = closer.add(new ClusterAdmission(agent, neighbours, calls, node.users.statuses));
             admission = gate;
-            transport = Optional.of(new SessionTransport(calls, peerServer, gate));
+            transport = Optional.of(new SessionTransport(calls, peerServer, gate, knownPeers));
             codes = new ClusterHandoverCodes(agent, node.users.auth.codes(), neighbours, calls);
             connectionLimiters = peerServer.connectionLimiters();
             nodes = name -> name.equals(me) ? localNode : others.at(name);
@@ -411,6 +413,14 @@ public final class ClusterServices implements AutoCloseable {
         if (listener.isEmpty()) return List.of();
         return List.of(new ListeningSocket(
                 address(settings), SocketDescriptors.duplicate(listener.get()).getFirst()));
+    }
+
+    /// Lets published content on nodes that are only agents reach a gateway.
+    void openContentTunnels(Gateway gateway) {
+        transport.ifPresent(it -> {
+            gateway.tunnelContentUnless(this::isGateway, it.peers()::gatewayAddresses);
+            it.peerServer().acceptContentTunnels(gateway.contentListener());
+        });
     }
 
     public int sessionStreams() {

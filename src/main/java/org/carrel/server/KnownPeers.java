@@ -76,6 +76,23 @@ final class KnownPeers implements Peers {
         return cached.addresses();
     }
 
+    /// Returns the peers that may be gateways. The members that are known to respond come first.
+    List<SocketAddress> gatewayAddresses() {
+        Set<Candidate> responding = new LinkedHashSet<>();
+        Set<Candidate> agents = new LinkedHashSet<>();
+        View view = views.current();
+        for (OtherNode member : view.others().values())
+            member.hint().ifPresent(hint -> {
+                if (!hint.roles().contains("gateway")) agents.add(hint.peerAddress());
+                else if (!view.mayBeUnreachable(member.name())) responding.add(hint.peerAddress());
+            });
+        Set<SocketAddress> others = new LinkedHashSet<>(peerAddresses());
+        resolve(agents).forEach(others::remove);
+        return Stream.concat(resolve(responding).stream(), others.stream())
+                .distinct()
+                .toList();
+    }
+
     @Override
     public void onChange(Runnable listener) {
         listeners.add(listener);

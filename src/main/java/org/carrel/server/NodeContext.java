@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
 import org.carrel.base.archive.ArchiveStore;
@@ -37,6 +38,9 @@ public final class NodeContext {
     /// Closes everything that was added to it when the server closes.
     public final Closer closer;
     public final Extensions extensions = new Extensions();
+    /// The URL of this node for published content on the same machine. It is known once the gateway listens.
+    public final CompletableFuture<String> localUrl = new CompletableFuture<>();
+
     public final AuditLog audit;
     public final ReplicatedStore store;
     public final NodeContent content;

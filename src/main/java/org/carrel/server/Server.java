@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.carrel.auth.identity.Identities;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
 import org.carrel.base.LoopFailures;
@@ -133,6 +134,7 @@ public final class Server implements AutoCloseable {
             agent().keepWarm(running.placements()::warmShare);
 
             gateway = openGateway(running, unclaimed);
+            node.localUrl.complete(gateway.localUrl());
             if (cluster.peering.isPresent())
                 membership = Optional.of(closer.add(ClusterMembership.open(cluster.peering.get(), node, sessions)));
             node.revisions.confirmStart();
@@ -200,7 +202,7 @@ public final class Server implements AutoCloseable {
                 settingsMapping.gateway(running.certificate()),
                 sockets,
                 node.apps::addresses,
-                node.users.auth.identities(),
+                node.extensions.find(Identities.class).orElse(node.users.auth.identities()),
                 cluster.views,
                 node.extensions.find(Admission.class).orElse(cluster.admission),
                 cluster.trust(),
@@ -254,6 +256,7 @@ public final class Server implements AutoCloseable {
         node.legacy.retireFiles(node.store);
         cluster.awaitInitialSync(PEER_WAIT_TIMEOUT);
         log.info("accepting requests others_heard_ms={}", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
+        cluster.openContentTunnels(gateway);
         gateway.accept();
         acceptingSinceNanos = System.nanoTime();
         isAccepting = true;

@@ -20,14 +20,19 @@ public interface SessionExtras {
         return LaunchObserver.NONE;
     }
 
-    default SessionExtras with(Authors authors, LaunchObserver observer) {
-        record Combined(SessionExtras others, Authors authors, LaunchObserver observer) implements SessionExtras {
+    default PublishedSecrets secrets() {
+        return PublishedSecrets.OF_OWNERS;
+    }
+
+    default SessionExtras with(Authors authors, LaunchObserver observer, PublishedSecrets secrets) {
+        record Combined(SessionExtras others, Authors authors, LaunchObserver observer, PublishedSecrets secrets)
+                implements SessionExtras {
             @Override
             public Pieces of(Session session, App app, String path) {
                 return others.of(session, app, path);
             }
         }
-        return new Combined(this, authors, observer);
+        return new Combined(this, authors, observer, secrets);
     }
 
     /// @param environment additional variables; the app's own variables take precedence

@@ -694,7 +694,8 @@ class SettingsTest {
                                         8L << 30,
                                         Optional.of("file:///srv/cran"),
                                         Optional.of("https://pypi.lab.example/simple"),
-                                        new ApiRules(12, Duration.ofMinutes(10))))
+                                        new ApiRules(12, Duration.ofMinutes(10)),
+                                        true))
                         .with(ScheduleLimits.SECTION, ScheduleLimits.DEFAULT)
                         .with(FoldersSection.SECTION, List.of())
                         .with(

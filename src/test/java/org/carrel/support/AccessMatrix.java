@@ -25,6 +25,9 @@ public final class AccessMatrix {
     /// An API that accepts listed networks must be set up with a network that contains this address.
     public static final InetAddress LISTED = InetAddress.ofLiteral("198.51.100.7");
 
+    /// The GUID of the item whose content key is among the credentials.
+    private static final String ITEM = "00000000-0000-4000-8000-000000000001";
+
     private AccessMatrix() {}
 
     private record Caller(AuthMethod authMethod, Set<Scope> scopes, InetAddress address, boolean isItem) {
@@ -39,6 +42,7 @@ public final class AccessMatrix {
         }
 
         boolean meets(AccessRule rule) {
+            if (isItem) return rule == AccessRule.ANYONE || rule == AccessRule.CONTENT || rule == AccessRule.WRITE_PIN;
             boolean trusted = authMethod == AuthMethod.PASSWORD || authMethod == AuthMethod.LOCAL;
             boolean publishToken = authMethod == AuthMethod.TOKEN && has(Scope.PUBLISH);
             return switch (rule) {
@@ -66,6 +70,7 @@ public final class AccessMatrix {
         TestRequest send(TestRequest request) {
             Set<String> groups = has(Scope.ADMIN) ? Set.of("admin", "publishers") : Set.of("publishers");
             TestRequest remote = request.from(address);
+            if (isItem) return remote.by(Principal.ofItem(ITEM), authMethod);
             return authMethod == AuthMethod.NONE
                     ? remote
                     : remote.by(new Principal(new UserId("ada"), groups, scopes), authMethod);
@@ -77,6 +82,7 @@ public final class AccessMatrix {
         List<Caller> callers =
                 new ArrayList<>(List.of(new Caller(AuthMethod.NONE, Set.of()), new Caller(AuthMethod.LOCAL, all)));
         callers.add(new Caller(AuthMethod.NONE, Set.of(), LISTED, false));
+        callers.add(Caller.CONTENT_KEY);
         for (AuthMethod authMethod : List.of(AuthMethod.COOKIE, AuthMethod.PASSWORD)) {
             callers.add(new Caller(authMethod, Set.of(Scope.USE)));
             callers.add(new Caller(authMethod, all));

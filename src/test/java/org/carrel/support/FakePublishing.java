@@ -115,6 +115,21 @@ public class FakePublishing implements Publishing {
     public void requirePublisher(Principal who) {}
 
     @Override
+    public boolean mayUpload(Actor actor, String name) {
+        try {
+            findOwned(actor, name);
+            return true;
+        } catch (PublishRefusal _) {
+            return false;
+        }
+    }
+
+    @Override
+    public UserId nameOf(Principal who) {
+        return who.user() instanceof UserId user ? user : new UserId("ada");
+    }
+
+    @Override
     public boolean mayPublish(Principal who) {
         return true;
     }

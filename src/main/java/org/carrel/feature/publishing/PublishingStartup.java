@@ -6,12 +6,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;
+import org.carrel.auth.identity.Identities;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
 import org.carrel.cluster.content.ArchiveLimit;
 import org.carrel.cluster.content.ContentArea;
 import org.carrel.cluster.content.SharedContent;
+import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.trust.Role;
 import org.carrel.config.Settings;
 import org.carrel.domain.content.RetryPace;
@@ -28,6 +30,10 @@ import org.carrel.feature.publishing.content.DocumentFiles;
 import org.carrel.feature.publishing.details.MemoryResources;
 import org.carrel.feature.publishing.details.OptionResources;
 import org.carrel.feature.publishing.details.UploadedFileResources;
+import org.carrel.feature.publishing.keys.ContentEnvironment;
+import org.carrel.feature.publishing.keys.ContentKeyIdentities;
+import org.carrel.feature.publishing.keys.IssuedKey;
+import org.carrel.feature.publishing.keys.IssuedKeys;
 import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.outputs.LocalRuns;
 import org.carrel.feature.publishing.outputs.OutputFiles;
@@ -47,6 +53,7 @@ import org.carrel.feature.publishing.service.BuildRunner;
 import org.carrel.feature.publishing.service.Deployments;
 import org.carrel.feature.publishing.service.EnvironmentBuilder;
 import org.carrel.feature.publishing.service.ItemOptions;
+import org.carrel.feature.publishing.service.ItemRights;
 import org.carrel.feature.publishing.service.LocalPublishService;
 import org.carrel.feature.publishing.service.ObsoleteAppSessions;
 import org.carrel.feature.publishing.service.OptionEditor;
@@ -84,6 +91,7 @@ import org.carrel.server.RunningNode;
 import org.carrel.server.SessionServices;
 import org.carrel.server.WebServices;
 import org.carrel.server.host.StateDirectory;
+import org.carrel.session.PublishedSecrets;
 import org.carrel.session.access.Documents;
 import org.carrel.session.access.PathModeRule;
 import org.carrel.session.access.PredecessorConnections;
@@ -128,6 +136,8 @@ final class PublishingStartup implements Feature.Startup {
     private final PublishedReleases releases;
     private final PublishedCatalog catalog;
     private final EnvironmentBuilder environments;
+    private final ItemRights items;
+    private final ContentEnvironment contentEnvironment;
 
     PublishingStartup(NodeContext node, PublishedAppStore store) throws IOException {
         this.node = node;
@@ -168,6 +178,12 @@ final class PublishingStartup implements Feature.Startup {
                 node.users.directory::groupsOf,
                 isPathMode()));
         node.apps.extendCatalog(catalog);
+        items = new ItemRights(
+                store,
+                options,
+                node.users.statuses,
+                () -> rules.contentKeys() && RevisedRules.of(node).stillAllowsContentKeys());
+        contentEnvironment = openContentKeys();
         environments = new EnvironmentBuilder(
                 new EnvironmentBuilder.Parts(runsSessions(), archives, files, installer, others, rules, time));
         node.extensions.provide(PackageBuilder.class, environments);
@@ -183,6 +199,19 @@ final class PublishingStartup implements Feature.Startup {
         node.extensions.provide(AlertSource.class, environments.retained());
     }
 
+    private ContentEnvironment openContentKeys() throws IOException {
+        ReplicatedMap<IssuedKey> records = node.store.map(IssuedKey.TYPE);
+        IssuedKeys keys = new IssuedKeys(records, settings.node().name(), store::find, InstantSource.system());
+        store.onChange(keys::requestReview);
+        ContentEnvironment environment =
+                new ContentEnvironment(store, catalog, items, keys, schedules::zoneOf, node.localUrl);
+        node.extensions.provide(PublishedSecrets.class, environment);
+        node.extensions.provide(
+                Identities.class,
+                new ContentKeyIdentities(node.users.auth.identities(), records, store, items, InstantSource.system()));
+        return environment;
+    }
+
     @Override
     public void attach(SessionServices sessions) throws IOException {
         if (settings.node().engine().isPresent()) {
@@ -196,10 +225,19 @@ final class PublishingStartup implements Feature.Startup {
         node.extensions.provide(
                 RunExecutor.class,
                 node.closer.add(LocalRuns.open(new LocalRuns.Parts(
-                        journal, toolchain.renderer(), store, archives, files, installer, others, time))));
-        BuildRunner builds = new BuildRunner(
-                new BuildRunner.Parts(settings.node().name(), archives, files, toolchain, trial, others, rules, time));
+                        journal,
+                        toolchain.renderer(),
+                        contentEnvironment,
+                        store,
+                        archives,
+                        files,
+                        installer,
+                        others,
+                        time))));
+        BuildRunner builds = new BuildRunner(new BuildRunner.Parts(
+                settings.node().name(), archives, files, toolchain, trial, contentEnvironment, others, rules, time));
         node.extensions.provide(PublishService.class, new LocalPublishService(installer, node.closer.add(builds)));
+        node.closer.add(contentEnvironment.keys()).start(agent, agent);
     }
 
     @Override
@@ -277,6 +315,7 @@ final class PublishingStartup implements Feature.Startup {
                 catalog,
                 publicApps,
                 pins,
+                items,
                 archives,
                 toolchain,
                 deployments,

@@ -27,6 +27,11 @@ record RevisedRules(OutdatedSettings outdated, Optional<PublishingRules> applied
                 && applied.map(rules -> rules.visitors().isPresent()).orElse(true);
     }
 
+    boolean stillAllowsContentKeys() {
+        return !isOutdated("content-keys")
+                && applied.map(PublishingRules::contentKeys).orElse(true);
+    }
+
     private boolean isOutdated(String key) {
         return outdated.covers("publishing." + key);
     }

@@ -104,6 +104,9 @@ final class PeerHandshakeHandler extends ChannelInboundHandlerAdapter {
                 switch (protocol) {
                     case SESSION ->
                         stream.pipeline().addLast(new StreamSocketAdapter(), new SessionStream(server, peer));
+                    case CONTENT ->
+                        stream.pipeline()
+                                .addLast(new StreamSocketAdapter(), new ContentTunnelStream(server.contentListener));
                     case API ->
                         stream.pipeline()
                                 .addLast(

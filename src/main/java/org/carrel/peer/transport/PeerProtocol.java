@@ -7,7 +7,9 @@ enum PeerProtocol {
     /// The agent's API for other nodes, which uses JSON over HTTP.
     API("carrel-api/1"),
     /// Carries each connection to a session in its own stream: a header, a status byte, and then the raw data.
-    SESSION("carrel-session/1");
+    SESSION("carrel-session/1"),
+    /// Carries each connection from published content to a gateway in its own stream: a status byte, and then HTTP.
+    CONTENT("carrel-content/1");
 
     private final String alpn;
 

@@ -68,6 +68,7 @@ public final class PeerServer implements AutoCloseable {
     final Optional<JoinServer> joins;
     final Map<NodeId, Integer> connectionsByPeer = new ConcurrentHashMap<>();
     final Set<SessionStream> open = ConcurrentHashMap.newKeySet();
+    volatile ContentTunnel.Listener contentListener = Optional::empty;
     private final Loop accessChecks = Loop.onDemand("peer-access-checks", Duration.ofSeconds(1), this::recheckAccess);
     private final Views views;
     private final MultiThreadIoEventLoopGroup group;
@@ -145,6 +146,10 @@ public final class PeerServer implements AutoCloseable {
         return listener instanceof UnixChannel unix ? Optional.of(unix) : Optional.empty();
     }
 
+    public void acceptContentTunnels(ContentTunnel.Listener target) {
+        contentListener = target;
+    }
+
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.localAddress();
     }
@@ -188,7 +193,7 @@ public final class PeerServer implements AutoCloseable {
     }
 
     void register(Channel connection, PeerProtocol protocol) {
-        (protocol == PeerProtocol.SESSION ? sessionConnections : apiConnections).add(connection);
+        (protocol == PeerProtocol.API ? apiConnections : sessionConnections).add(connection);
         if (draining) connection.close();
     }
 

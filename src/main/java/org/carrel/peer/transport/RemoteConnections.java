@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.carrel.cluster.trust.ClusterTrust;
 import org.carrel.cluster.trust.Role;
@@ -31,14 +32,21 @@ public final class RemoteConnections {
 
     private final EventLoop loop;
     private final Class<? extends Channel> channelClass;
+    private final PeerProtocol protocol;
     private final PeerTls peerTls;
     private final Map<SocketAddress, PeerConnection> connections = new HashMap<>();
 
     /// @param channelClass the TCP channel class that matches the event loop
     public RemoteConnections(EventLoop loop, Class<? extends Channel> channelClass, ClusterTrust trust) {
+        this(loop, channelClass, trust, PeerProtocol.SESSION);
+    }
+
+    RemoteConnections(
+            EventLoop loop, Class<? extends Channel> channelClass, ClusterTrust trust, PeerProtocol protocol) {
+        this.protocol = protocol;
         this.loop = loop;
         this.channelClass = channelClass;
-        this.peerTls = PeerTls.client(trust.mutual(Role.ALL), PeerProtocol.SESSION);
+        this.peerTls = PeerTls.client(trust.mutual(Role.ALL), protocol);
     }
 
     /// Opens a stream that supports closing, half-closing and back-pressure like a socket.
@@ -48,14 +56,24 @@ public final class RemoteConnections {
     ///     is unreachable
     public Future<Channel> open(
             SocketAddress peer, SessionStreamHeader header, Duration timeout, ChannelHandler handler) {
+        return open(peer, Role.ALL, Optional.of(header), timeout, handler);
+    }
+
+    /// @param roles the peer must have one of these roles
+    Future<Channel> open(
+            SocketAddress peer,
+            Set<Role> roles,
+            Optional<SessionStreamHeader> header,
+            Duration timeout,
+            ChannelHandler handler) {
         if (connections.size() >= MAX_PEERS && !connections.containsKey(peer))
             return loop.newFailedFuture(new IOException("cannot connect to more than " + MAX_PEERS + " nodes"));
-        PeerConnection connection = connections.computeIfAbsent(
-                peer, it -> new PeerConnection(loop, channelClass, peerTls, PeerProtocol.SESSION, it));
+        PeerConnection connection =
+                connections.computeIfAbsent(peer, it -> new PeerConnection(loop, channelClass, peerTls, protocol, it));
         Promise<Channel> opened = loop.newPromise();
         HeaderExchange exchange = new HeaderExchange(opened, handler);
         connection
-                .open(Role.ALL, new ChannelInitializer<Channel>() {
+                .open(roles, new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel stream) {
                         stream.pipeline().addLast(new StreamSocketAdapter(), exchange);
@@ -85,12 +103,15 @@ public final class RemoteConnections {
             this.handler = handler;
         }
 
-        void sendHeader(Channel stream, SessionStreamHeader header, Duration timeout) {
-            ByteBuf bytes = stream.alloc().directBuffer(256);
-            header.write(bytes);
+        void sendHeader(Channel stream, Optional<SessionStreamHeader> header, Duration timeout) {
             stream.write(new DefaultHttp2HeadersFrame(
                     new DefaultHttp2Headers().method("CONNECT").authority("session")));
-            stream.writeAndFlush(bytes);
+            if (header.isPresent()) {
+                ByteBuf bytes = stream.alloc().directBuffer(256);
+                header.get().write(bytes);
+                stream.write(bytes);
+            }
+            stream.flush();
             ScheduledFuture<?> timeoutTask = stream.eventLoop()
                     .schedule(
                             () -> fail(

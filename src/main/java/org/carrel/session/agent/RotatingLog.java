@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.carrel.domain.app.ContentKey;
 import org.carrel.launch.LogFile;
 import org.carrel.launch.WorkloadLog;
 
@@ -24,10 +25,15 @@ record RotatingLog(WorkloadLog current, Path rotatedDirectory, long maxBytes, in
     static final int MAX_LINES = 10_000;
 
     /// Returns the last lines of the log, oldest first, or an empty list if there is no log. Long lines are
-    /// truncated.
+    /// truncated, and content keys are hidden.
     /// @param lines the number of lines to return, capped at `MAX_LINES`
     List<String> tail(int lines) throws IOException {
-        int wanted = Math.clamp(lines, 0, MAX_LINES);
+        return read(Math.clamp(lines, 0, MAX_LINES)).stream()
+                .map(ContentKey::redact)
+                .toList();
+    }
+
+    private List<String> read(int wanted) throws IOException {
         List<String> tail = current.tail(wanted);
         if (tail.size() >= wanted || maxRotatedFiles == 0) return tail;
         List<String> all = new ArrayList<>(new LogFile(rotatedDirectory.resolve("log.1")).tail(wanted - tail.size()));

@@ -25,6 +25,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Published;
+import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.node.NodeEvent;
@@ -186,11 +187,7 @@ final class SessionStartup {
                     buildExtras(session, app, plan, runsAsOwner(session, app, driver), homes, location.directory());
             LaunchSpec plain = spec(session, app, driver, location.appEndpoint(), signOn, plan, extras);
             LaunchSpec spec = runsAsOwner(session, app, driver) ? folders.addTo(plain, session) : plain;
-            Handle handle = launcher.launch(app.launching()
-                    .published()
-                    .map(it -> PrivateEnvironment.wrap(
-                            spec, Published.withDefaults(it.secrets()), Path.of(location.directory())))
-                    .orElse(spec));
+            Handle handle = launcher.launch(withSecrets(spec, session, app, location.directory()));
             failpoint.at("after launch");
             // Keep the workload even if its handle cannot be saved, because adoption can find the workload by its
             // marker.
@@ -216,6 +213,18 @@ final class SessionStartup {
         } catch (RuntimeException e) {
             log.error("unexpected error while launching session session={} app={}", id, session.app(), e);
             reportLaunchFailure(session, explainLaunchFailure(session, e));
+        }
+    }
+
+    private LaunchSpec withSecrets(LaunchSpec spec, Session session, App app, String directory)
+            throws LaunchException, InterruptedException {
+        Optional<Published> published = app.launching().published();
+        if (published.isEmpty()) return spec;
+        try {
+            Map<String, SecretValue> secrets = sessionExtras.secrets().of(session, published.get());
+            return PrivateEnvironment.wrap(spec, Published.withDefaults(secrets), Path.of(directory));
+        } catch (IOException failed) {
+            throw new LaunchException(String.valueOf(failed.getMessage()), failed);
         }
     }
 

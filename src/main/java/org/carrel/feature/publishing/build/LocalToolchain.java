@@ -79,6 +79,11 @@ public final class LocalToolchain implements Toolchain {
     }
 
     @Override
+    public boolean isPin(byte[] manifest) throws PublishRefusal {
+        return ClientManifest.read(manifest).isPin();
+    }
+
+    @Override
     public Optional<String> buildProblem(Requirements requirements) throws InterruptedException {
         try {
             PublishedKind mode = PublishedKind.of(requirements.mode());

@@ -51,6 +51,7 @@ record ReleaseBuilder(
                 new ReleaseRuntime(mode, entry, needed, mode.isStatic() ? "" : compiledFor).toProperties());
         if (manifest.summary().canRunAgain()) runtime.putAll(LocalRenderer.properties(jobRunner.tools(), compiledFor));
         if (manifest.isPin()) runtime.put(Release.PIN, "true");
+        if (manifest.summary().runsCode()) runtime.put(Release.CALLS_CARREL, "true");
         return new Release(files, jobRunner.files().storePackageList(packages), hosting.addedTo(runtime));
     }
 

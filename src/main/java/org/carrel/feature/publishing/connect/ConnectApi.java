@@ -10,6 +10,7 @@ import org.carrel.auth.identity.SignedTokens;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Handler;
 import org.carrel.base.http.Request;
+import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.scaling.ProcessRanges;
 import org.carrel.feature.publishing.service.PublishRefusal;
@@ -31,16 +32,19 @@ public final class ConnectApi implements Handler {
 
     /// An API route. Every endpoint receives a `ConnectCall`, whose principal comes from `ConnectAuthenticator`, so no
     /// route can skip its access rule.
-    /// @param forReaders whether the rule is `CONTENT` instead of `PUBLISH_TOKEN`. The endpoint must then limit its
-    ///     response with `ConnectPinAccess`
-    private record Route(String method, Pattern path, boolean forReaders, Endpoint call) {
+    /// @param rule with `CONTENT`, the endpoint must limit its response with `ConnectPinAccess`
+    private record Route(String method, Pattern path, AccessRule rule, Endpoint call) {
         /// @param path the path pattern, in which `*` matches one segment
         Route(String method, String path, Endpoint call) {
-            this(method, pattern(path), false, call);
+            this(method, pattern(path), AccessRule.PUBLISH_TOKEN, call);
         }
 
         static Route reading(String path, Endpoint call) {
-            return new Route("GET", pattern(path), true, call);
+            return new Route("GET", pattern(path), AccessRule.CONTENT, call);
+        }
+
+        static Route writingPin(String method, String path, Endpoint call) {
+            return new Route(method, pattern(path), AccessRule.WRITE_PIN, call);
         }
 
         private static Pattern pattern(String path) {
@@ -53,13 +57,14 @@ public final class ConnectApi implements Handler {
         authenticator = new ConnectAuthenticator(publishing, tokens, wallTime);
 
         ConnectPinAccess pins = new ConnectPinAccess(publishing);
-        Endpoint user = call -> ConnectServerInfoEndpoints.user(call, pins.publishes(call));
+        Endpoint user = call -> ConnectServerInfoEndpoints.user(
+                call, publishing.nameOf(call.principal()).value(), pins.publishes(call));
         ConnectContentEndpoints apps =
                 new ConnectContentEndpoints(publishing, pins, new ConnectProcessFields(publishing, processRanges));
         ConnectDeployEndpoints deploys = new ConnectDeployEndpoints(publishing, pins);
         ConnectPermissionEndpoints permissions = new ConnectPermissionEndpoints(publishing);
         routes = List.of(
-                new Route("GET", "/v1/user", user),
+                Route.writingPin("GET", "/v1/user", user),
                 Route.reading("/v1/users", pins::users),
                 Route.reading("/v1/users/*", pins::publisher),
                 new Route(
@@ -74,9 +79,9 @@ public final class ConnectApi implements Handler {
                         "/v1/server_settings/(?:r|python|quarto)",
                         call -> ConnectServerInfoEndpoints.runtimes(call, publishing)),
                 Route.reading("/v1/content", apps::list),
-                new Route("POST", "/v1/content", apps::create),
+                Route.writingPin("POST", "/v1/content", apps::create),
                 Route.reading("/v1/content/*", apps::get),
-                new Route("PATCH", "/v1/content/*", apps::update),
+                Route.writingPin("PATCH", "/v1/content/*", apps::update),
                 new Route("DELETE", "/v1/content/*", apps::delete),
                 new Route("GET", "/v1/content/*/environment", apps::variables),
                 new Route("PATCH", "/v1/content/*/environment", apps::setVariables),
@@ -85,10 +90,10 @@ public final class ConnectApi implements Handler {
                 new Route("DELETE", "/v1/content/*/permissions/*", permissions::revoke),
                 Route.reading("/v1/content/*/bundles", deploys::bundles),
                 Route.reading("/v1/content/*/bundles/*", deploys::bundle),
-                new Route("POST", "/v1/content/*/bundles", deploys::upload),
-                new Route("DELETE", "/v1/content/*/bundles/*", deploys::deleteBundle),
-                new Route("POST", "/v1/content/*/deploy", deploys::deploy),
-                new Route("GET", "/v1/tasks/*", deploys::task),
+                Route.writingPin("POST", "/v1/content/*/bundles", deploys::upload),
+                Route.writingPin("DELETE", "/v1/content/*/bundles/*", deploys::deleteBundle),
+                Route.writingPin("POST", "/v1/content/*/deploy", deploys::deploy),
+                Route.writingPin("GET", "/v1/tasks/*", deploys::task),
                 // These endpoints predate /v1. All R clients and older Python clients still use some of them.
                 new Route("GET", "/me", user),
                 Route.reading("/users/current", user),
@@ -134,8 +139,7 @@ public final class ConnectApi implements Handler {
         for (Route route : routes) {
             Matcher matcher = route.path().matcher(path);
             if (route.method().equals(method) && matcher.matches()) {
-                Principal caller =
-                        route.forReaders() ? authenticator.reader(request) : authenticator.publisher(request);
+                Principal caller = authenticator.caller(request, route.rule());
                 return route.call().answer(new ConnectCall(request, caller, matcher));
             }
         }

@@ -18,6 +18,7 @@ import org.carrel.domain.access.Credential;
 import org.carrel.domain.access.Requester;
 import org.carrel.domain.user.ClientKey;
 import org.carrel.domain.user.Principal;
+import org.carrel.feature.publishing.service.ItemRights;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.Publishing;
 
@@ -51,6 +52,15 @@ record ConnectAuthenticator(Publishing publishing, SignedTokens tokens, InstantS
     /// Returns whether the request uses a token that its user has not confirmed yet.
     boolean isUnconfirmed(Request request) {
         return signedToken(request).map(tokens::claimOf).orElse(null) instanceof Claim.Unknown;
+    }
+
+    /// @param rule `CONTENT`, `WRITE_PIN` or `PUBLISH_TOKEN`
+    Principal caller(Request request, AccessRule rule) throws PublishRefusal {
+        Optional<Principal> item =
+                request.principal().filter(it -> it.callingItem().isPresent());
+        if (item.isEmpty()) return rule == AccessRule.CONTENT ? reader(request) : publisher(request);
+        return item.filter(it -> AccessPolicy.allows(Requester.of(Credential.TOKEN, it), rule))
+                .orElseThrow(ItemRights::onlyPins);
     }
 
     Principal publisher(Request request) throws PublishRefusal {

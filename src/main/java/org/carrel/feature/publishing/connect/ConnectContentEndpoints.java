@@ -121,10 +121,11 @@ record ConnectContentEndpoints(Publishing publishing, ConnectPinAccess pins, Con
     }
 
     private PublishedApp createApp(ConnectCall call, JsonNode body) throws PublishRefusal, InterruptedException {
-        ConnectContentFields.requireSupported(body, call.principal().person());
+        ConnectContentFields.requireSupported(body, publishing.nameOf(call.principal()));
         Optional<String> description = ConnectContentFields.description(body);
         Optional<AccessType> access = parseAccessType(body);
         ConnectProcessFields.validate(body);
+        requireSameAudience(call, access, AccessType.ACL);
         PublishedApp app = publishing.create(call.requester(), text(body, "name"), text(body, "title"));
         processes.apply(call, app, body);
         if (description.isPresent()) app = publishing.describe(call.requester(), app.guid(), description.get());
@@ -151,6 +152,7 @@ record ConnectContentEndpoints(Publishing publishing, ConnectPinAccess pins, Con
         ConnectPinAccess.requireAcceptedOwnership(call, findApp(call));
         ConnectContentFields.requireSupported(body, findApp(call).publisher());
         Optional<String> description = ConnectContentFields.description(body);
+        requireSameAudience(call, access, AccessType.of(findApp(call)));
         PublishedApp app =
                 publishing.rename(call.requester(), call.resourceId(), text(body, "name"), text(body, "title"));
         processes.apply(call, app, body);
@@ -170,9 +172,18 @@ record ConnectContentEndpoints(Publishing publishing, ConnectPinAccess pins, Con
         return Optional.of(access);
     }
 
+    private static void requireSameAudience(ConnectCall call, Optional<AccessType> wanted, AccessType current)
+            throws PublishRefusal {
+        if (call.requester().isItem() && wanted.orElse(current) != current)
+            throw new PublishRefusal(
+                    403,
+                    "the key of published content cannot change who may read a pin; leave out access_type,"
+                            + " and set the audience on the pin's page");
+    }
+
     private PublishedApp applyAccessType(ConnectCall call, PublishedApp found, Optional<AccessType> wanted)
             throws PublishRefusal, InterruptedException {
-        if (wanted.isEmpty()) return found;
+        if (wanted.isEmpty() || call.requester().isItem()) return found;
         PublishedApp app = publishing.setPublic(call.requester(), found.guid(), wanted.get() == AccessType.ALL);
         if (wanted.get() == AccessType.ALL || app.permissions().everybody() == (wanted.get() == AccessType.LOGGED_IN))
             return app;

@@ -48,6 +48,7 @@ record ConnectPinAccess(Publishing publishing) {
     List<PublishedApp> search(ConnectCall call) {
         String text = call.request().parameters().getOrDefault("search", "").toLowerCase(Locale.ROOT);
         return publishing.readablePins(call.principal()).stream()
+                .filter(PublishedApp::isPin)
                 .filter(pin -> (pin.publisher() + "/" + pin.names().name() + "\n"
                                 + pin.names().title())
                         .toLowerCase(Locale.ROOT)
@@ -98,6 +99,7 @@ record ConnectPinAccess(Publishing publishing) {
     static void requireAcceptedOwnership(ConnectCall call, PublishedApp app) throws PublishRefusal {
         Owner user = call.principal().user();
         VersionHistory history = app.history();
+        if (call.requester().isItem()) return;
         if (!isPinsClient(call) || history.built().noneMatch(AppVersion::isPin)) return;
         if (app.authors().contains(user)
                 || history.deployments().stream().anyMatch(it -> it.by().equals(user))) return;

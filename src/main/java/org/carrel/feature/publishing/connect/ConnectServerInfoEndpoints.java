@@ -28,9 +28,8 @@ final class ConnectServerInfoEndpoints {
 
     /// Returns the current user. The GUID is the user name, so that scripts can refer to users without looking them
     /// up.
-    static Answer.Whole user(ConnectCall call, boolean publishes) {
+    static Answer.Whole user(ConnectCall call, String name, boolean publishes) {
         String role = publishes ? "publisher" : "viewer";
-        String name = call.principal().user().value();
         // The R client requires a numeric ID. The ID ends in 1, because R would format a round number as 1e+08.
         int id = Math.floorMod(name.hashCode(), USER_IDS) * 10 + 1;
         return ok(object().put("id", id)

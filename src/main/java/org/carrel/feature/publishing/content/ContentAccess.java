@@ -76,7 +76,11 @@ public final class ContentAccess {
     }
 
     public boolean admits(Principal caller, Item item) {
-        return AccessPolicy.mayCall(caller, item.audience(), users);
+        Optional<String> calling = caller.callingItem();
+        if (calling.isEmpty()) return AccessPolicy.mayCall(caller, item.audience(), users);
+        return calling.flatMap(store::find)
+                .filter(it -> AccessPolicy.itemMayRead(it.owners(), item.audience(), users))
+                .isPresent();
     }
 
     /// Returns whether the item's files are closed to anonymous requests.

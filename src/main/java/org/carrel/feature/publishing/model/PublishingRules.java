@@ -24,6 +24,7 @@ import org.carrel.domain.user.UserId;
 /// @param buildMemoryBytes the memory limit for each build step
 /// @param cran an R repository to use instead of the repositories that bundles name
 /// @param pypi a Python package index to use instead of the indexes that bundles name
+/// @param contentKeys whether published content gets an API key
 public record PublishingRules(
         Audience publishers,
         Optional<Visitors> visitors,
@@ -37,7 +38,8 @@ public record PublishingRules(
         long buildMemoryBytes,
         Optional<String> cran,
         Optional<String> pypi,
-        ApiRules apis) {
+        ApiRules apis,
+        boolean contentKeys) {
 
     /// The highest allowed value of `sizeBytes`.
     public static final long MAX_SIZE_BYTES = 64L << 30;
@@ -55,7 +57,8 @@ public record PublishingRules(
             4L << 30,
             Optional.empty(),
             Optional.empty(),
-            ApiRules.DEFAULT);
+            ApiRules.DEFAULT,
+            true);
 
     public PublishingRules withPublisher(UserId user) {
         Set<UserId> users = new HashSet<>(publishers.users());
@@ -73,7 +76,8 @@ public record PublishingRules(
                 buildMemoryBytes,
                 cran,
                 pypi,
-                apis);
+                apis,
+                contentKeys);
     }
 
     public boolean mayPublish(Principal principal) {

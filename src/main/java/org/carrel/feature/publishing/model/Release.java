@@ -17,6 +17,9 @@ public record Release(Digest files, Digest packages, Map<String, String> runtime
     public static final String LIBRARY_LINK = "library-link";
     /// The runtime setting that marks static content as a pin.
     public static final String PIN = "pin";
+    /// The runtime setting that marks a release whose processes get the variables for calling Carrel. Earlier
+    /// releases lack it, so that an upgrade changes neither their rights nor their time zone.
+    public static final String CALLS_CARREL = "calls-carrel";
 
     public Release {
         runtime = Map.copyOf(runtime);
@@ -46,6 +49,10 @@ public record Release(Digest files, Digest packages, Map<String, String> runtime
     public boolean isStatic() {
         String mode = runtime.getOrDefault("mode", "");
         return mode.endsWith("static") || mode.endsWith("script");
+    }
+
+    public boolean callsCarrel() {
+        return runtime.containsKey(CALLS_CARREL);
     }
 
     public Release withFiles(Digest other) {

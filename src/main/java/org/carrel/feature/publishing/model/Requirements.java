@@ -20,4 +20,9 @@ public record Requirements(String mode, String r, String python) {
         return Set.of("rmd-static", "quarto-static", "jupyter-static", "r-script", "python-script")
                 .contains(mode);
     }
+
+    /// Returns false for files that are served as they were uploaded, such as pins.
+    public boolean runsCode() {
+        return !mode.equals("static");
+    }
 }

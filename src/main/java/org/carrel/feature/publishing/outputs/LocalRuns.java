@@ -24,6 +24,7 @@ import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.runs.RunExecutor;
 import org.carrel.feature.publishing.runs.RunResult;
+import org.carrel.feature.publishing.service.JobEnvironment;
 import org.carrel.feature.publishing.service.PublishPeers;
 import org.carrel.feature.publishing.service.PublishRefusal;
 import org.carrel.feature.publishing.service.PublishedAppStore;
@@ -60,6 +61,7 @@ public final class LocalRuns implements RunExecutor, AutoCloseable {
     public record Parts(
             Path journal,
             Renderer renderer,
+            JobEnvironment environment,
             PublishedAppStore apps,
             SharedContent archives,
             ReleaseFiles files,

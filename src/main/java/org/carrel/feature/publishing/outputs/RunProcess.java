@@ -55,6 +55,7 @@ final class RunProcess {
         this.pending = pending;
         this.context = contextOf(pending, parts.files());
         this.phase = pending.launch().isPresent() ? RunExecutor.Phase.RUNNING : RunExecutor.Phase.QUEUED;
+        if (pending.launch().isPresent()) parts.environment().resume(job);
     }
 
     private static BuildContext contextOf(Pending pending, ReleaseFiles files) {
@@ -170,6 +171,7 @@ final class RunProcess {
 
     private void launch() throws PublishRefusal, IOException, InterruptedException {
         refreshVariables();
+        context = parts.environment().start(job, pending.guid(), pending.version(), context);
         phase = RunExecutor.Phase.RUNNING;
         Launch launch = new Launch(
                 SessionId.of(RandomBytes.next(10)),
@@ -213,6 +215,7 @@ final class RunProcess {
     }
 
     private RunResult finish(Optional<String> error, Optional<Digest> output) {
+        parts.environment().end(job);
         RunResult result = new RunResult(
                 parts.time().instant(), error, output, context.log().storeIn(parts.archives()));
         try {

@@ -2,6 +2,7 @@ package org.carrel.feature.publishing.schedules;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Optional;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.Run;
@@ -29,6 +30,11 @@ public final class ScheduleStartup {
                 node.users::canSignIn,
                 node.settings.of(ScheduleLimits.SECTION),
                 InstantSource.system());
+    }
+
+    /// Returns the time zone of an app's schedule.
+    public Optional<String> zoneOf(String guid) {
+        return schedules.of(guid).map(Recurrence::zone);
     }
 
     public void start(RunningNode running, Publishing publishing, BuildNodes builders, SharedContent archives) {

@@ -12,4 +12,8 @@ import org.carrel.domain.app.SecretValue;
 ///     them
 /// @param deadline the time by which the build must finish
 public record BuildContext(
-        Digest bundle, Map<String, SecretValue> secrets, Instant deadline, ReleaseFiles files, BuildLog log) {}
+        Digest bundle, Map<String, SecretValue> secrets, Instant deadline, ReleaseFiles files, BuildLog log) {
+    public BuildContext withSecrets(Map<String, SecretValue> next) {
+        return new BuildContext(bundle, next, deadline, files, log);
+    }
+}

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.Digest;
 import org.carrel.domain.Excerpts;
+import org.carrel.domain.app.ContentKey;
 import org.carrel.domain.app.SecretValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +74,7 @@ public final class BuildLog {
 
     /// Removes secrets, private paths and control characters from a line.
     public String redact(String line) {
-        String shown = line;
+        String shown = ContentKey.redact(line);
         for (String secret : secrets) {
             shown = shown.replace(secret, "***");
             int start = secret.length() > SECRET_PREFIX_LENGTH

@@ -41,7 +41,10 @@ public final class BuildRunner implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BuildRunner.class);
 
     private final Parts parts;
-    private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
+    private final Semaphore codePermits = new Semaphore(MAX_CONCURRENT, true);
+    /// A render may write a pin and wait for its deployment, which therefore must not queue behind renders.
+    private final Semaphore filePermits = new Semaphore(MAX_CONCURRENT, true);
+
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Map<String, BuildLog> running = new HashMap<>();
     private final SequencedMap<String, PublishService.BuildStatus> ended = new LinkedHashMap<>();
@@ -52,6 +55,7 @@ public final class BuildRunner implements AutoCloseable {
             ReleaseFiles files,
             Toolchain toolchain,
             TrialStart trial,
+            JobEnvironment environment,
             PublishPeers others,
             PublishingRules rules,
             InstantSource time) {}
@@ -161,7 +165,9 @@ public final class BuildRunner implements AutoCloseable {
                 .orElse(Instant.EPOCH);
         for (String name : app.variables().removedSince(before))
             buildLog.info("The variable " + name + " was removed.");
-        Release release = withPermit(context, () -> parts.toolchain().build(context));
+        Release release = version.requirements().runsCode()
+                ? withPermit(codePermits, context, () -> buildWithKey(deployment.id(), app, version, context))
+                : withPermit(filePermits, context, () -> parts.toolchain().build(context));
         if (!release.isStatic()) {
             buildLog.info("Starting the app once to check that it responds.");
             parts.trial().run(app, deployment, release, buildLog);
@@ -170,12 +176,23 @@ public final class BuildRunner implements AutoCloseable {
         return release;
     }
 
+    private Release buildWithKey(String job, PublishedApp app, AppVersion version, BuildContext context)
+            throws PublishRefusal, IOException, InterruptedException {
+        try {
+            return parts.toolchain().build(parts.environment().start(job, app.guid(), version, context));
+        } finally {
+            parts.environment().end(job);
+        }
+    }
+
     private Release build(PublishService.EnvironmentBuild request, BuildLog buildLog)
             throws PublishRefusal, IOException, InterruptedException {
         BuildContext context = context(request.bundle(), Map.of(), buildLog);
         buildLog.info("Building the environment on " + parts.me() + ".");
         Release built = withPermit(
-                context, () -> parts.toolchain().buildEnvironment(context, request.language(), request.version()));
+                codePermits,
+                context,
+                () -> parts.toolchain().buildEnvironment(context, request.language(), request.version()));
         // The app's users can read a release's files, and the uploaded file may contain a repository's password.
         byte[] runtime = Json.bytes(new TreeMap<>(built.runtime()));
         Release release = new Release(
@@ -189,7 +206,7 @@ public final class BuildRunner implements AutoCloseable {
         return new BuildContext(bundle, secrets, deadline, parts.files(), buildLog);
     }
 
-    private Release withPermit(BuildContext context, Work work)
+    private Release withPermit(Semaphore permits, BuildContext context, Work work)
             throws PublishRefusal, IOException, InterruptedException {
         if (permits.availablePermits() == 0) context.log().info("Waiting for other builds on this server to finish.");
         if (!permits.tryAcquire(parts.rules().buildTimeout().toMillis(), TimeUnit.MILLISECONDS))

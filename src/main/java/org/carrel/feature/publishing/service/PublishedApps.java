@@ -55,6 +55,7 @@ public record PublishedApps(
         PublishedCatalog catalog,
         PublicApps publicApps,
         Pins pins,
+        ItemRights items,
         SharedContent archives,
         Toolchain toolchain,
         Deployments deployments,
@@ -86,8 +87,14 @@ public record PublishedApps(
     }
 
     @Override
+    public UserId nameOf(Principal who) {
+        return who.callingItem().map(items::authorOf).orElseGet(who::person);
+    }
+
+    @Override
     public void requirePublisher(Principal who) throws PublishRefusal {
         if (mayPublish(who)) return;
+        if (who.callingItem().isPresent()) throw ItemRights.onlyPins();
         String how = policy.rules().publishers().groups().stream()
                 .sorted()
                 .findFirst()
@@ -109,6 +116,8 @@ public record PublishedApps(
 
     @Override
     public List<PublishedApp> managed(Principal who) {
+        if (who.callingItem().isPresent())
+            return items.writable(who.callingItem().get());
         return store().all().stream()
                 .filter(app -> who.isAdmin() || app.owners().contains(who.user()))
                 .toList();
@@ -117,7 +126,10 @@ public record PublishedApps(
     @Override
     public PublishedApp find(Principal who, String name) throws PublishRefusal {
         return shared.awaitPresent(() -> named(managed(who), name))
-                .orElseThrow(() -> new PublishRefusal(404, "the app does not exist, or you are not one of its owners"));
+                .orElseThrow(() -> who.callingItem()
+                        .map(items::notWritable)
+                        .orElseGet(() ->
+                                new PublishRefusal(404, "the app does not exist, or you are not one of its owners")));
     }
 
     private static Optional<PublishedApp> named(List<PublishedApp> apps, String name) {
@@ -146,6 +158,32 @@ public record PublishedApps(
                 403, "only the app's owners can do this; you can add yourself as an owner on the app's page");
     }
 
+    /// Like [#findChangeable], but also accepts a content key for the pins that it may write.
+    private PublishedApp findWritable(Actor actor, String name) throws PublishRefusal {
+        if (!actor.isItem()) return findChangeable(actor, name);
+        requireWriter(actor.who());
+        return find(actor.who(), name);
+    }
+
+    private PublishedApp findForUpload(Actor actor, String name) throws PublishRefusal {
+        return actor.isItem() ? findWritable(actor, name) : findOwned(actor, name);
+    }
+
+    @Override
+    public boolean mayUpload(Actor actor, String name) {
+        try {
+            findForUpload(actor, name);
+            return true;
+        } catch (PublishRefusal _) {
+            return false;
+        }
+    }
+
+    private void requireWriter(Principal who) throws PublishRefusal {
+        requirePublisher(who.callingItem().flatMap(items::activeAuthorOf).orElse(who));
+        requireGateway();
+    }
+
     private void requireGateway() throws PublishRefusal {
         if (!policy.isGateway().getAsBoolean())
             throw PublishRefusal.conflict("this server only runs sessions and does not accept uploads;"
@@ -154,9 +192,9 @@ public record PublishedApps(
 
     @Override
     public PublishedApp create(Actor actor, String name, String title) throws PublishRefusal, InterruptedException {
-        requirePublisher(actor.who());
-        requireGateway();
-        UserId publisher = actor.who().person();
+        requireWriter(actor.who());
+        UserId publisher = nameOf(actor.who());
+        Optional<String> item = actor.who().callingItem();
         PublishedApp made;
         synchronized (this) {
             if (store().countPublishedBy(publisher) >= MAX_APPS_PER_PUBLISHER)
@@ -166,19 +204,25 @@ public record PublishedApps(
                 throw PublishRefusal.conflict("the cluster has reached the limit of " + MAX_APPS
                         + " published apps; ask an administrator to delete unused apps");
             String guid = UUID.randomUUID().toString();
+            if (item.isPresent() && isTaken(guid, publisher, name)) throw items.notWritable(item.get());
             AppNames names = names(guid, publisher, name, title);
-            made = shared.create(AppRecord.create(
-                    guid, newId(), store().accounts().idOf(publisher), names, now(), store().writer()));
+            AppRecord app =
+                    AppRecord.create(guid, newId(), store().accounts().idOf(publisher), names, now(), store().writer());
+            made = shared.create(item.isPresent() ? items.asPinOf(item.get(), app) : app);
         }
         auditChange(actor, made, "change", "made");
         return made;
     }
 
-    private AppNames names(String guid, UserId actor, String name, String title) throws PublishRefusal {
-        if (!name.isEmpty()
+    private boolean isTaken(String guid, UserId actor, String name) {
+        return !name.isEmpty()
                 && store().all().stream()
                         .filter(app -> !app.guid().equals(guid) && app.owners().contains(actor))
-                        .anyMatch(app -> app.names().name().equals(name)))
+                        .anyMatch(app -> app.names().name().equals(name));
+    }
+
+    private AppNames names(String guid, UserId actor, String name, String title) throws PublishRefusal {
+        if (isTaken(guid, actor, name))
             throw PublishRefusal.conflict(Message.of(
                     "publish.name-taken",
                     "you already have an app with this name; publish to the existing app, or"
@@ -199,12 +243,13 @@ public record PublishedApps(
     @Override
     public PublishedApp rename(Actor actor, String app, String name, String title)
             throws PublishRefusal, InterruptedException {
-        PublishedApp found = findChangeable(actor, app);
+        PublishedApp found = findWritable(actor, app);
         AppNames old = found.names();
         String next = name.isEmpty() ? old.name() : name;
+        if (actor.isItem() && !next.equals(old.name())) throw ItemRights.onlyPins();
         // Check only a changed name. A user who was added as an owner can have two apps with the same name, which must
         // not prevent publishing.
-        names(found.guid(), actor.who().person(), next.equals(old.name()) ? "" : next, title);
+        names(found.guid(), nameOf(actor.who()), next.equals(old.name()) ? "" : next, title);
         String shown = title.isEmpty() ? old.title() : title;
         AppNames names = found.history().deployments().isEmpty()
                 ? AppNames.of(next, shown, catalog.takenNames(found.guid(), found.publisher()))
@@ -260,12 +305,12 @@ public record PublishedApps(
 
     @Override
     public List<PublishedApp> readablePins(Principal who) {
-        return pins.readableBy(who);
+        return who.callingItem().map(items::readablePins).orElseGet(() -> pins.readableBy(who));
     }
 
     @Override
     public void deletePinVersion(Actor actor, String app, int version) throws PublishRefusal, InterruptedException {
-        PublishedApp found = findChangeable(actor, app);
+        PublishedApp found = findWritable(actor, app);
         auditChange(
                 actor,
                 found,
@@ -298,7 +343,7 @@ public record PublishedApps(
     @Override
     public PublishedApp describe(Actor actor, String app, String description)
             throws PublishRefusal, InterruptedException {
-        PublishedApp found = findChangeable(actor, app);
+        PublishedApp found = findWritable(actor, app);
         if (description.length() > AppLabels.MAX_DESCRIPTION_LENGTH
                 || description.chars().anyMatch(Character::isISOControl))
             throw PublishRefusal.badRequest(
@@ -331,19 +376,20 @@ public record PublishedApps(
     @Override
     public AppVersion upload(Actor actor, String app, InputStream bundle)
             throws PublishRefusal, IOException, InterruptedException {
-        PublishedApp found = findOwned(actor, app);
+        PublishedApp found = findForUpload(actor, app);
         ArchiveStore.Stored<Requirements> stored =
-                BundleArchive.store(archives, bundle, maxBundleBytes(), this::inspect);
+                BundleArchive.store(archives, bundle, maxBundleBytes(), file -> inspect(actor, file));
         AtomicInteger id = new AtomicInteger();
         int node = shared.others().position();
-        UserId user = actor.who().person();
-        AccountId uploader = store().accounts().idOf(user);
+        UserId user = nameOf(actor.who());
+        Set<AccountId> uploaders =
+                actor.isItem() ? Set.of() : Set.of(store().accounts().idOf(user));
         PublishedApp changed = shared.change(found, known -> {
             int number = known.history().nextNumber();
             id.set(VersionIds.next(known.history(), now(), node, RANDOM));
             AppVersion added = new AppVersion(
                     id.get(), number, user, now(), stored.digest(), stored.bytes(), stored.checked(), Optional.empty());
-            return known.withUploaders(Set.of(uploader)).with(known.history().with(added));
+            return known.withUploaders(uploaders).with(known.history().with(added));
         });
         AppVersion version =
                 changed.history().version(id.get()).orElseThrow(() -> new PublishRefusal(404, "the app was deleted"));
@@ -351,17 +397,19 @@ public record PublishedApps(
         return version;
     }
 
-    private Requirements inspect(Path bundle) throws PublishRefusal {
-        return toolchain.inspect(BundleArchive.check(bundle, maxBundleBytes())
+    private Requirements inspect(Actor actor, Path bundle) throws PublishRefusal {
+        byte[] manifest = BundleArchive.check(bundle, maxBundleBytes())
                 .manifest()
                 .orElseThrow(() -> PublishRefusal.badRequest(Message.of(
-                        "publish.no-manifest", "the bundle has no manifest.json in its top-level directory"))));
+                        "publish.no-manifest", "the bundle has no manifest.json in its top-level directory")));
+        if (actor.isItem() && !toolchain.isPin(manifest)) throw ItemRights.onlyPins();
+        return toolchain.inspect(manifest);
     }
 
     @Override
     public Deployment deploy(Actor actor, String app, OptionalInt version, boolean activates)
             throws PublishRefusal, InterruptedException {
-        PublishedApp named = findChangeable(actor, app);
+        PublishedApp named = findWritable(actor, app);
         PublishedApp found = shared.awaitPresent(() -> store().find(named.guid())
                         .filter(it -> version.isEmpty()
                                 || it.history().version(version.getAsInt()).isPresent()))
@@ -373,9 +421,11 @@ public record PublishedApps(
                         404,
                         "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT
                                 + " versions are kept"));
+        UserId user = nameOf(actor.who());
+        if (actor.isItem() && !ItemRights.mayDeploy(user, wanted)) throw ItemRights.onlyPins();
         AppAddress address = AppAddress.of(catalog.ownsAddress(found) ? found.app() : freeAddress(found));
         found = shared.change(found, known -> known.withAddress(address, store().writer()));
-        Deployment deployment = deployments.start(found, wanted, actor.who().person(), activates);
+        Deployment deployment = deployments.start(found, wanted, user, activates);
         audit(actor, Audit.EventType.PUBLISHED_DEPLOYED, found, activates ? "version" : "preview", wanted.number());
         return deployment;
     }

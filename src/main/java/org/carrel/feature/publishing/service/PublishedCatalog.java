@@ -104,7 +104,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     /// The cached set of all app IDs, which is rebuilt when the settings or the published apps change.
     private record Names(Set<AppId> ofSettings, Index index, Set<AppId> all) {}
 
-    private record Trial(PublishedApp app, Release release) {}
+    private record Trial(PublishedApp app, int version, Release release) {}
 
     public PublishedCatalog(Parts parts) {
         super(parts.ofSettings());
@@ -373,7 +373,7 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     /// test session. The key is valid until `unregisterTrial` is called.
     SessionKey registerTrial(PublishedApp app, Deployment deployment, Release release) {
         SessionKey key = TrialSessionKeys.of(deployment.by(), app.app(), deployment.id());
-        trials.put(key, new Trial(app, release));
+        trials.put(key, new Trial(app, deployment.version(), release));
         return key;
     }
 
@@ -382,6 +382,23 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
     @Override
     public Optional<Owner> storageOf(SessionKey key) {
         return trials.containsKey(key) ? Optional.empty() : super.storageOf(key);
+    }
+
+    /// Returns the version with which a session starts, unless the session only serves files.
+    public Optional<AppVersion> versionThatRunsCode(SessionKey key, Published published) {
+        Trial trial = trials.get(key);
+        if (trial != null)
+            return trial.app()
+                    .history()
+                    .version(trial.version())
+                    .filter(_ -> !trial.release().isStatic());
+        return parts.store().find(published.guid()).stream()
+                .flatMap(app -> Stream.concat(
+                        app.history().live().stream(), app.history().built()))
+                .filter(version -> version.release()
+                        .filter(it -> !it.isStatic() && it.name().equals(published.release()))
+                        .isPresent())
+                .findFirst();
     }
 
     void unregisterTrial(SessionKey key) {

@@ -21,7 +21,12 @@ import org.carrel.feature.publishing.model.PublishedApp;
 public interface Publishing {
     /// @param who the user. The calling API must already have authenticated the user and checked the token's scope
     /// @param head the request, for the audit log
-    record Actor(Principal who, RequestHead head) {}
+    record Actor(Principal who, RequestHead head) {
+        /// Returns whether the request carries a content key, which may only write pins.
+        public boolean isItem() {
+            return who.callingItem().isPresent();
+        }
+    }
 
     /// The progress of a deployment.
     /// @param lines the log, starting at the requested line
@@ -34,9 +39,7 @@ public interface Publishing {
     boolean mayPublish(Principal who);
 
     /// Returns the user's name. For a content key, returns the owner in whose name the item writes pins.
-    default UserId nameOf(Principal who) {
-        return who.person();
-    }
+    UserId nameOf(Principal who);
 
     /// Returns the maximum size of a bundle.
     long maxBundleBytes();
@@ -49,6 +52,7 @@ public interface Publishing {
     boolean isPathMode();
 
     /// Returns the apps that the user owns, oldest first. If the user has the scope `admin`, returns all apps.
+    /// For a content key, returns the pins that it may write.
     List<PublishedApp> managed(Principal who);
 
     /// @param name the app's GUID, numeric ID or catalog name
@@ -72,15 +76,8 @@ public interface Publishing {
         return maySee(who, guid) && (who.isAdmin() || mayPublish(who));
     }
 
-    /// Repeats the decision of [#findOwned] for an open request.
-    default boolean mayUpload(Actor actor, String name) {
-        try {
-            findOwned(actor, name);
-            return true;
-        } catch (PublishRefusal _) {
-            return false;
-        }
-    }
+    /// Repeats the decision of [#upload] for an open request.
+    boolean mayUpload(Actor actor, String name);
 
     /// Records in the audit log that the user changed one of the app's settings.
     void auditChange(Actor actor, PublishedApp app, String name, Object value);

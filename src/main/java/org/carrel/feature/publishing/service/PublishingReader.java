@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.service;
 
 import static org.carrel.base.yaml.ValueType.duration;
+import static org.carrel.base.yaml.ValueType.flag;
 import static org.carrel.base.yaml.ValueType.listOf;
 import static org.carrel.base.yaml.ValueType.number;
 import static org.carrel.base.yaml.ValueType.parsedBy;
@@ -96,6 +97,11 @@ public final class PublishingReader {
             .declare("api-idle", duration(Duration.ofSeconds(1), Duration.ofDays(1)))
             .byDefault(PublishingRules.DEFAULT.apis().idle())
             .help("How long a process keeps running after it was last needed, from {range}.");
+    private static final Setting<Boolean> CONTENT_KEYS = PUBLISHING
+            .declare("content-keys", flag())
+            .byDefault(PublishingRules.DEFAULT.contentKeys())
+            .help("Whether published content gets an API key. With `false`, the keys of running processes stop"
+                    + " working too.");
 
     public static final SettingsSection<PublishingRules> SECTION = new SettingsSection<>(PUBLISHING) {
 
@@ -142,7 +148,8 @@ public final class PublishingReader {
                 section.get(BUILD_MEMORY),
                 section.find(CRAN),
                 section.find(PYPI),
-                new ApiRules(section.get(MAX_PROCESSES), section.get(API_IDLE)));
+                new ApiRules(section.get(MAX_PROCESSES), section.get(API_IDLE)),
+                section.get(CONTENT_KEYS));
         section.rejectUnknownKeys();
         return rules;
     }

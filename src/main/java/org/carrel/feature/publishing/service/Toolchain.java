@@ -22,6 +22,8 @@ public interface Toolchain {
     /// Returns the installed versions of `r`, `python` or `quarto`. The call may block briefly.
     List<String> toolVersions(String tool) throws InterruptedException;
 
+    boolean isPin(byte[] manifest) throws PublishRefusal;
+
     /// Checks whether this node meets the requirements. If not, returns a message that gives the reason and lists
     /// the installed versions. The call may block briefly.
     Optional<String> buildProblem(Requirements requirements) throws InterruptedException;

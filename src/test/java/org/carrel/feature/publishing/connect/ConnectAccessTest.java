@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /// Tests every call of the Posit Connect API with every kind of credential and every combination of scopes.
 class ConnectAccessTest {
-    private static final Pattern DENIAL = Pattern.compile("^401 |does not have the `(publish|content)` scope");
+    private static final Pattern DENIAL =
+            Pattern.compile("^401 |does not have the `(publish|content)` scope|can only read content");
     private static final Set<String> FOR_READERS = Set.of(
             "GET /__api__/v1/users",
             "GET /__api__/v1/content/1/bundles/1",
@@ -27,6 +28,15 @@ class ConnectAccessTest {
             "GET /__api__/v1/content",
             "GET /__api__/v1/content/1",
             "GET /__api__/v1/content/1/bundles");
+
+    private static final Set<String> FOR_PIN_WRITERS = Set.of(
+            "POST /__api__/v1/content",
+            "PATCH /__api__/v1/content/1",
+            "POST /__api__/v1/content/1/bundles",
+            "DELETE /__api__/v1/content/1/bundles/1",
+            "POST /__api__/v1/content/1/deploy",
+            "GET /__api__/v1/user",
+            "GET /__api__/v1/tasks/1");
 
     @Test
     void every_call_requires_a_token_with_the_publish_scope_except_those_that_read_pins() throws Exception {
@@ -39,9 +49,10 @@ class ConnectAccessTest {
         ConnectApi api = new ConnectApi(publishing, ScalingFixture.ranges(), _ -> new Claim.Unknown(), new TestClock());
         for (Map.Entry<String, Pattern> call : api.calls()) {
             TestRequest request = TestRequest.of(call.getKey(), example(call.getValue()));
-            boolean reads = FOR_READERS.contains(request.method() + " " + request.path());
+            String name = request.method() + " " + request.path();
+            AccessRule forWriters = FOR_PIN_WRITERS.contains(name) ? AccessRule.WRITE_PIN : AccessRule.PUBLISH_TOKEN;
             AccessMatrix.check(
-                    api, request, reads ? AccessRule.CONTENT : AccessRule.PUBLISH_TOKEN, DENIAL.asPredicate());
+                    api, request, FOR_READERS.contains(name) ? AccessRule.CONTENT : forWriters, DENIAL.asPredicate());
         }
     }
 

@@ -216,7 +216,7 @@ class PinsTest {
         var file = (Answer.File) gateway.answer(TestRequest.get(files).by(READER, AuthMethod.TOKEN));
         assertThat(file.use()).isEqualTo(Answer.File.Use.WITH_KEY);
         AccessMatrix.check(
-                gateway, TestRequest.get(files + "data.txt"), AccessRule.CONTENT, it -> !it.startsWith("200"));
+                gateway, TestRequest.get(files + "data.txt"), AccessRule.CONTENT, it -> it.matches("(?s)40[13] .*"));
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +40,7 @@ import org.carrel.cluster.view.OtherNode;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.Digest;
+import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.app.Visitors;
@@ -79,6 +81,10 @@ final class PublishingFixture implements AutoCloseable {
     final List<Audit.Entry> audit = new CopyOnWriteArrayList<>();
     final FakeAgent configuredApps = new FakeAgent(10);
     final ChangingAccounts accounts = new ChangingAccounts();
+    final Map<UserId, UserStatus> users = new ConcurrentHashMap<>();
+    /// The setting `publishing.content-keys`.
+    volatile boolean allowsKeys = true;
+
     final AtomicInteger installed = new AtomicInteger();
     /// The kind of every uploaded bundle.
     volatile String mode = "shiny";
@@ -158,7 +164,8 @@ final class PublishingFixture implements AutoCloseable {
                 it.buildMemoryBytes(),
                 it.cran(),
                 it.pypi(),
-                it.apis());
+                it.apis(),
+                it.contentKeys());
     }
 
     static InputStream bundle(String code) throws IOException {
@@ -180,6 +187,7 @@ final class PublishingFixture implements AutoCloseable {
         final PublishedCatalog catalog;
         final LocalPublishService service;
         final Publishing publishing;
+        final ItemRights items;
         final EnvironmentBuilder environments;
         final PublishPeers others = new PublishPeers(() -> new ContentPeers(this::current, this::at, List::of));
         final FakeAgent agent = new FakeAgent(100);
@@ -214,7 +222,8 @@ final class PublishingFixture implements AutoCloseable {
             TrialStart trial = new TrialStart(catalog, this::startSession, agent, clock);
             service = new LocalPublishService(
                     installer,
-                    new BuildRunner(new BuildRunner.Parts(name, archives, files, this, trial, others, rules, clock)));
+                    new BuildRunner(new BuildRunner.Parts(
+                            name, archives, files, this, trial, (_, _, _, context) -> context, others, rules, clock)));
             environments = new EnvironmentBuilder(
                     new EnvironmentBuilder.Parts(true, archives, files, installer, others, rules, clock));
             var releases = new PublishedReleases(new PublishedReleases.Parts(appStore, files, installer, others, true));
@@ -236,11 +245,17 @@ final class PublishingFixture implements AutoCloseable {
                     new Deployments(new Deployments.Parts(name, true, shared, pinRetention, archives, rules, clock));
             PublicApps publicApps = new PublicApps(appStore, store.map(PublicApps.TYPE), visitors);
             publicApps.closeUnlessAllowed(audit::add);
+            items = new ItemRights(
+                    appStore,
+                    options,
+                    (user, _) -> users.getOrDefault(user, new UserStatus.Unknown()),
+                    () -> allowsKeys);
             publishing = replicating(new PublishedApps(
                     shared,
                     catalog,
                     publicApps,
                     pins,
+                    items,
                     archives,
                     this,
                     deployments,
@@ -349,6 +364,11 @@ final class PublishingFixture implements AutoCloseable {
         }
 
         @Override
+        public boolean isPin(byte[] manifest) {
+            return runtime.containsKey(Release.PIN);
+        }
+
+        @Override
         public Optional<String> buildProblem(Requirements requirements) {
             return objection;
         }
@@ -360,7 +380,7 @@ final class PublishingFixture implements AutoCloseable {
                             + site.secrets().values().stream()
                                     .map(SecretValue::value)
                                     .toList());
-            buildLatch.await();
+            if (!runtime.containsKey(Release.PIN)) buildLatch.await();
             List<InstalledPackage> packages = new ArrayList<>();
             if (Files.readString(files.tree(site.bundle()).resolve("app.R")).contains("library")) {
                 if (files.cached(KEY).isEmpty()) files.cache(KEY, install());

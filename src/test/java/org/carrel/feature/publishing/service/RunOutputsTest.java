@@ -541,6 +541,7 @@ class RunOutputsTest {
         return LocalRuns.open(new LocalRuns.Parts(
                 directory.resolve("runs"),
                 renderer,
+                (_, _, _, context) -> context,
                 node.appStore,
                 node.archives,
                 node.files,

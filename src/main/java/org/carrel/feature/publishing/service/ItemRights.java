@@ -1,0 +1,129 @@
+package org.carrel.feature.publishing.service;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.app.Audience;
+import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.model.AppRecord;
+import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Option;
+import org.carrel.feature.publishing.model.Permissions;
+import org.carrel.feature.publishing.model.PublishedApp;
+
+/// Collects the facts from which `AccessPolicy` decides what an item's content key may do (ADR 114). A parameter
+/// `item` is the GUID of the key's item.
+/// @param areKeysAllowed the setting `publishing.content-keys`
+public record ItemRights(
+        PublishedAppStore store, ItemOptions options, UserStatus.Lookup users, BooleanSupplier areKeysAllowed) {
+    /// Returns why the item's processes may neither get nor use a key.
+    public Optional<String> keyProblem(PublishedApp app) {
+        if (!areKeysAllowed.getAsBoolean())
+            return Optional.of("an administrator has turned off publishing.content-keys");
+        if (AccessPolicy.itemMayHaveKey(app.isPublic(), options.isOn(app.guid(), Option.VISITOR_KEY)))
+            return Optional.empty();
+        return Optional.of("the item is open to visitors; if it needs a key, run: carrel published options " + app.app()
+                + " visitor-key on");
+    }
+
+    public static Optional<String> versionProblem(PublishedApp app, AppVersion version) {
+        if (AccessPolicy.versionMayHaveKey(deployers(app, version).collect(Collectors.toSet()), app.owners()))
+            return Optional.empty();
+        return Optional.of("no current owner has deployed this version; check its code, and run: carrel published use "
+                + app.app() + " " + version.number());
+    }
+
+    private static Stream<UserId> deployers(PublishedApp app, AppVersion version) {
+        return Stream.concat(
+                Stream.of(version.by()),
+                app.history().deployments().stream()
+                        .filter(it -> it.version() == version.id())
+                        .map(Deployment::by));
+    }
+
+    /// Returns why the key can read nothing at all. Only a gateway knows all users.
+    public Optional<String> ownerProblem(PublishedApp app) {
+        return AccessPolicy.itemMayRead(app.owners(), Audience.EVERYBODY, users)
+                ? Optional.empty()
+                : Optional.of("an owner of the item is disabled or unknown; remove that owner on the item's page");
+    }
+
+    /// Also returns the pins whose first write failed, so that the next write finds them.
+    List<PublishedApp> readablePins(String item) {
+        return store.all().stream()
+                .filter(app -> app.isPin() ? mayRead(item, app) : mayWrite(item, app))
+                .toList();
+    }
+
+    List<PublishedApp> writable(String item) {
+        return store.all().stream().filter(app -> mayWrite(item, app)).toList();
+    }
+
+    private boolean mayRead(String item, PublishedApp other) {
+        return AccessPolicy.itemMayRead(ownersOf(item), other.audience(false), users);
+    }
+
+    private boolean mayWrite(String item, PublishedApp other) {
+        boolean isPin = other.isPin() || other.history().built().allMatch(AppVersion::isPin);
+        return AccessPolicy.itemMayWrite(
+                isPin, options.lists(other.guid(), Option.WRITERS, item), mayRead(item, other));
+    }
+
+    /// Keeps a key from making live the code or the draft that somebody else has uploaded to the pin.
+    static boolean mayDeploy(UserId author, AppVersion version) {
+        return version.by().equals(author)
+                && (version.release().isPresent()
+                        ? version.isPin()
+                        : !version.requirements().runsCode());
+    }
+
+    private Set<UserId> ownersOf(String item) {
+        return store.find(item).map(PublishedApp::owners).orElse(Set.of());
+    }
+
+    /// Returns the user in whose name the item writes: its publisher, or else an owner who has deployed it.
+    UserId authorOf(String item) {
+        PublishedApp app = store.findIncludingDeleted(item).orElseThrow();
+        Stream<UserId> deployers = app.history().versions().stream().flatMap(it -> deployers(app, it));
+        return Stream.concat(Stream.of(app.publisher()), deployers.sorted())
+                .filter(app.owners()::contains)
+                .findFirst()
+                .orElse(app.publisher());
+    }
+
+    Optional<Principal> activeAuthorOf(String item) {
+        UserId author = authorOf(item);
+        return ownersOf(item).contains(author)
+                        && users.of(author, Optional.empty()) instanceof UserStatus.Active(var groups)
+                ? Optional.of(new Principal(author, groups, Set.of()))
+                : Optional.empty();
+    }
+
+    /// Opens a new pin to the item that creates it, and gives the pin the item's owners.
+    AppRecord asPinOf(String item, AppRecord pin) throws PublishRefusal {
+        AppRecord owned = SynchronousAppStore.save(() -> pin.withPermissions(
+                new Permissions(ownersOf(item), false, Set.of(), Set.of()), store.accounts(), store.writer()));
+        options.add(pin.guid(), Option.WRITERS, item);
+        return owned;
+    }
+
+    /// The response is the same whether or not the pin exists.
+    PublishRefusal notWritable(String item) {
+        return new PublishRefusal(
+                403,
+                "this item may not write the pin. Every owner of the item must be able to read the pin, and an owner of"
+                        + " the pin must run: carrel published options PIN writers --add "
+                        + store.find(item).map(it -> it.app().value()).orElse(item));
+    }
+
+    public static PublishRefusal onlyPins() {
+        return new PublishRefusal(403, "the key of published content can only read content and write versions of pins");
+    }
+}
