@@ -9,6 +9,9 @@ enum HiddenInput {
     TAGGED,
     ALL;
 
+    /// The runtime property of a notebook's release. Releases from Carrel 0.10.0 and earlier lack it.
+    static final String PROPERTY = "hidden-input";
+
     /// @param jupyter the manifest's field of that name
     static HiddenInput read(JsonNode jupyter) {
         if (isSet(jupyter.path("hide_all_input"))) return ALL;

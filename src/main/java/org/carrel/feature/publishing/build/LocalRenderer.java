@@ -17,9 +17,12 @@ import org.carrel.feature.publishing.model.PublishingRules;
 import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.service.BuildContext;
 import org.carrel.feature.publishing.service.PublishRefusal;
+import org.carrel.feature.publishing.service.ReleaseFiles;
 import org.carrel.feature.publishing.service.Renderer;
 import org.carrel.launch.BackgroundWorkloads;
 import org.carrel.launch.Launcher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Repeats the rendering step of a build on this machine.
 record LocalRenderer(
@@ -32,6 +35,7 @@ record LocalRenderer(
     /// The prefix of the runtime properties that only rendering needs. Releases from earlier Carrel versions lack them.
     private static final String PREFIX = "render-";
     private static final String SYSTEM = PREFIX + "system";
+    private static final Logger log = LoggerFactory.getLogger(LocalRenderer.class);
 
     /// Returns the runtime properties that record what the packages were installed for.
     static Map<String, String> properties(Map<Tool, DottedVersion> tools, String system) {
@@ -116,6 +120,27 @@ record LocalRenderer(
     @Override
     public void removeAllExcept(Set<SessionId> kept) throws IOException {
         workloads.removeResumableExcept(kept);
+    }
+
+    /// New versions are checked too, because an older node may have executed the run.
+    @Override
+    public void removeHiddenCode(AppVersion version, Path output, ReleaseFiles files)
+            throws PublishRefusal, IOException, InterruptedException {
+        if (NotebookPage.removeInput(output.resolve(startPage(output)), hiddenInput(version, files)))
+            log.info("removed hidden code from a notebook's page bundle_id={}", version.id());
+    }
+
+    private static HiddenInput hiddenInput(AppVersion version, ReleaseFiles files)
+            throws PublishRefusal, InterruptedException {
+        String recorded = version.release().orElseThrow().runtime().get(HiddenInput.PROPERTY);
+        if (recorded != null) return HiddenInput.valueOf(recorded);
+        try {
+            return ClientManifest.read(files.manifest(version.bundle())).hiddenInput();
+        } catch (IOException lost) {
+            // Early versions kept a bundle on one node only. The page must survive the loss of that node.
+            log.warn("could not check a notebook for hidden code bundle_id={}", version.id());
+            return HiddenInput.NONE;
+        }
     }
 
     @Override

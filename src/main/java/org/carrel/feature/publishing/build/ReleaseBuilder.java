@@ -50,6 +50,8 @@ record ReleaseBuilder(
         Map<String, String> runtime = new HashMap<>(
                 new ReleaseRuntime(mode, entry, needed, mode.isStatic() ? "" : compiledFor).toProperties());
         if (manifest.summary().canRunAgain()) runtime.putAll(LocalRenderer.properties(jobRunner.tools(), compiledFor));
+        if (mode == PublishedKind.NOTEBOOK)
+            runtime.put(HiddenInput.PROPERTY, manifest.hiddenInput().name());
         if (manifest.isPin()) runtime.put(Release.PIN, "true");
         if (manifest.summary().runsCode()) runtime.put(Release.CALLS_CARREL, "true");
         return new Release(files, jobRunner.files().storePackageList(packages), hosting.addedTo(runtime));

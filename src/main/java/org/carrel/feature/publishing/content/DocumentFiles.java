@@ -50,6 +50,7 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
         Path directory = installer
                 .awaitTree(files, FETCH_TIMEOUT)
                 .orElseThrow(() -> new IOException("the files are still being downloaded or unpacked"));
+        outputs.removeHiddenCode(version, directory);
         Release built = version.release().orElseThrow();
         String startPage =
                 files.equals(built.files()) ? built.runtime().getOrDefault("entry", "") : outputs.startPage(directory);

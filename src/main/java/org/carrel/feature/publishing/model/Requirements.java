@@ -15,6 +15,10 @@ public record Requirements(String mode, String r, String python) {
                 "the manifest is invalid: the app mode, R version or Python version is too long");
     }
 
+    public boolean rendersNotebook() {
+        return mode.equals("jupyter-static");
+    }
+
     /// Returns whether this is a document or a script, which can run on a schedule.
     public boolean canRunAgain() {
         return Set.of("rmd-static", "quarto-static", "jupyter-static", "r-script", "python-script")

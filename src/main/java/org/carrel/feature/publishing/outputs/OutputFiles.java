@@ -127,7 +127,19 @@ public final class OutputFiles implements ContentUser {
         } catch (IOException _) {
             throw new PublishRefusal(503, "no reachable server has this output; try again later");
         }
-        return parts.files().tree(output.files());
+        Path directory = parts.files().tree(output.files());
+        removeHiddenCode(output.version(), directory);
+        return directory;
+    }
+
+    /// Call this method before anybody reads the unpacked files of a build or a run.
+    public void removeHiddenCode(AppVersion version, Path directory) throws IOException, InterruptedException {
+        if (!version.requirements().rendersNotebook()) return;
+        try {
+            parts.renderer().removeHiddenCode(version, directory, parts.files());
+        } catch (PublishRefusal damaged) {
+            throw new IOException(damaged.reason(), damaged);
+        }
     }
 
     /// Returns the name of the start page in an output's directory.

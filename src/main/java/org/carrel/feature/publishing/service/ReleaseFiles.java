@@ -142,6 +142,13 @@ public final class ReleaseFiles {
         }
     }
 
+    /// Reads a bundle's manifest without unpacking the bundle, which is downloaded first if necessary.
+    public byte[] manifest(Digest bundle) throws IOException, PublishRefusal, InterruptedException {
+        return BundleArchive.check(archives.fetch(bundle), PublishingRules.MAX_SIZE_BYTES)
+                .manifest()
+                .orElse(new byte[0]);
+    }
+
     /// @param release a release whose archives are stored on this node
     void install(Release release) throws IOException {
         if (has(release)) return;

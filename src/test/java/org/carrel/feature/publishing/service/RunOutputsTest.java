@@ -50,6 +50,7 @@ import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.content.DocumentFiles;
 import org.carrel.feature.publishing.metadata.ReportMetadata;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Output;
@@ -144,6 +145,17 @@ class RunOutputsTest {
         queue.close();
         executor.close();
         lab.close();
+    }
+
+    @Test
+    void a_notebook_is_checked_for_hidden_code_before_it_is_served() throws Exception {
+        lab.mode = "jupyter-static";
+        deploy(upload("two"));
+        Path served = new DocumentFiles(gateway.service.installer(), outputs)
+                .current(app(), live())
+                .open()
+                .directory();
+        assertThat(renderer.corrected).containsExactly(served);
     }
 
     @Test
@@ -674,6 +686,7 @@ class RunOutputsTest {
     private static final class FakeRenderer implements Renderer {
         final BlockingQueue<String> endings = new LinkedBlockingQueue<>();
         final Map<SessionId, Path> running = new ConcurrentHashMap<>();
+        final Set<Path> corrected = ConcurrentHashMap.newKeySet();
         final AtomicInteger starts = new AtomicInteger();
         volatile Map<String, SecretValue> lastSecrets = Map.of();
         volatile Map<String, String> lastEnvironment = Map.of();
@@ -717,6 +730,11 @@ class RunOutputsTest {
         @Override
         public void removeAllExcept(Set<SessionId> kept) {
             running.keySet().retainAll(kept);
+        }
+
+        @Override
+        public void removeHiddenCode(AppVersion version, Path output, ReleaseFiles files) {
+            corrected.add(output);
         }
 
         @Override
