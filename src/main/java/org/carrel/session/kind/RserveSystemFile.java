@@ -45,7 +45,7 @@ record RserveSystemFile(Path file) {
     private static final Pattern OFF = Pattern.compile("(?i)0*|no|disabled?|false|off");
     private static final Set<String> ALWAYS_ON = Set.of("qap", "rserve", "workdir.clean");
 
-    private static final ForeignFields OPTIONS = ForeignFields.honoring(words("""
+    private static final ForeignFields OPTIONS = ForeignFields.honoring(names("""
                     source eval fileio maxsendbuf umask workdir.mode workdir.parent.mode oob oob.idle.interval
                     console.oob console.input forward.stdio close.all.stdio io.use.context use.idle.callback
                     msg.id tag.argv ulog log.io pid.file fork
@@ -53,32 +53,32 @@ record RserveSystemFile(Path file) {
             .warningAbout(
                     "Programs on a gateway's own machine can run R without a password. Control access from other"
                             + " machines with the app's settings `allow`, `users` and `groups`.",
-                    words("auth auth.function pwdfile allow"))
+                    names("auth auth.function pwdfile allow"))
             .warningAbout(
                     "Every client can run any R code. Limit the clients with the app's settings `allow`, `users`"
                             + " and `groups`.",
-                    words("qap rserve qap.oc rserve.oc websockets.qap.oc"))
+                    names("qap rserve qap.oc rserve.oc websockets.qap.oc"))
             .warningAbout(
                     "For TLS, set `tls`, and the app's `tls-port` and `client-ca`.",
-                    words("switch.qap.tls tls.key tls.cert tls.ca tls.client"))
+                    names("switch.qap.tls tls.key tls.cert tls.ca tls.client"))
             .warningAbout(
                     "All connections run under the app's own account, and can read that account's files.",
-                    words("chroot uid gid random.uid random.gid auto.uid auto.gid"))
+                    names("chroot uid gid random.uid random.gid auto.uid auto.gid"))
             .warningAbout("The size limit of a message is always 256 MiB.", "maxinbuf")
             .warningAbout("Every local program can connect to the app's `port`.", "socket", "sockmod")
-            .ignoring("Remote clients sign in with a token.", words("plaintext cachepwd rsa.key"))
+            .ignoring("Remote clients sign in with a token.", names("plaintext cachepwd rsa.key"))
             .ignoring(
                     "Rserve does not switch accounts.",
-                    words("su random.uid.range default.uid default.gid http.user https.user websockets.user"))
-            .ignoring("Use the app's settings `port` and `allow`.", words("port qap.port remote ipv6 keep.alive"))
-            .ignoring("WebSocket clients connect to /rserve/APP on the portal.", words("""
+                    names("su random.uid.range default.uid default.gid http.user https.user websockets.user"))
+            .ignoring("Use the app's settings `port` and `allow`.", names("port qap.port remote ipv6 keep.alive"))
+            .ignoring("WebSocket clients connect to /rserve/APP on the portal.", names("""
                     websockets websockets.qap websockets.text websockets.port websockets.tls.port
                     http.upgrade.websockets http.raw.body"""))
             .ignoring("Each connection gets a temporary working directory.", "workdir", "workdir.clean")
             .ignoring("R uses UTF-8 and is not interactive.", "encoding", "interactive")
             .ignoring(
                     "Only Carrel starts and stops Rserve.",
-                    words("daemon deamon shutdown control r-control r.control"));
+                    names("daemon deamon shutdown control r-control r.control"));
 
     Optional<String> openPortProblem() {
         return lines().orElse(List.of()).stream()
@@ -136,7 +136,7 @@ record RserveSystemFile(Path file) {
         }
     }
 
-    private static String[] words(String text) {
+    private static String[] names(String text) {
         return text.split("\\s+");
     }
 }
