@@ -56,8 +56,8 @@ class ContentCallsCarrelTest {
             print("key:", os.environ["CONNECT_API_KEY"], flush=True)
             def app(request, respond):
                 respond("200 OK", [])
-                words = os.environ["CONNECT_SERVER"], os.environ["CONNECT_API_KEY"], request.get("HTTP_X_CARREL_USER", "")
-                return [" ".join(words).encode()]
+                fields = os.environ["CONNECT_SERVER"], os.environ["CONNECT_API_KEY"], request.get("HTTP_X_CARREL_USER", "")
+                return [" ".join(fields).encode()]
             """;
 
     private final List<RunningCarrel> nodes = new ArrayList<>();
@@ -78,7 +78,11 @@ class ContentCallsCarrelTest {
     @AfterEach
     void close() throws Exception {
         Files.delete(shared);
-        assertAll(nodes.stream().map(node -> node::close));
+        // The first gateway stops all sessions.
+        assertAll(nodes.stream().map(node -> () -> {
+            if (node != gateway) node.stop();
+            node.close();
+        }));
     }
 
     @Test
@@ -156,7 +160,10 @@ class ContentCallsCarrelTest {
         older.program = List.of();
         older.upgrade();
         assertThat(status(at(older, run))).isEqualTo(200);
-        awaitCluster();
+        Await.until(
+                "the upgraded gateway knows where to build",
+                TIMEOUT,
+                () -> at(older, run).publish(pin, pin("first")).succeeded());
         gateway.kill9();
         assertThat(run.publish(pin, pin("without the first gateway")).error()).isEmpty();
         gateway.startAgain(TIMEOUT);
@@ -224,8 +231,8 @@ class ContentCallsCarrelTest {
 
     private static PublishClient client(String serverAndKey) {
         assertThat(serverAndKey).startsWith("http://127.0.0.1:");
-        String[] words = serverAndKey.split(" ", -1);
-        return new PublishClient(words[0], words[1]);
+        String[] fields = serverAndKey.split(" ", -1);
+        return new PublishClient(fields[0], fields[1]);
     }
 
     private static PublishClient at(RunningCarrel node, PublishClient client) {
