@@ -36,6 +36,9 @@ class DocumentsInClusterTest {
 
             first.upgrade();
             cluster.awaitUp();
+            Await.until(
+                    "the old gateway has reported its version",
+                    () -> !first.get("ada", "/api/v1/apps/tides").has("documentId"));
             opened.add(first.startAt("n2", "ada", "tides", "by-new"));
             opened.add(second.startAt("n1", "ada", "tides", "by-old"));
             assertReadable(cluster, opened);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.carrel.base.json.Json;
 import org.carrel.support.Await;
@@ -35,9 +37,9 @@ class DocumentsTest {
     }
 
     @AfterEach
-    void no_session_was_started() throws Exception {
-        assertThat(carrel.get("admin", "/api/v1/sessions?all=true").get("items"))
-                .isEmpty();
+    void no_published_document_has_a_session() throws Exception {
+        assertThat(carrel.get("admin", "/api/v1/sessions?all=true").findValuesAsText("app"))
+                .isSubsetOf("copied");
     }
 
     @Test
@@ -171,6 +173,21 @@ class DocumentsTest {
                         .headers()
                         .firstValue("Location"))
                 .contains(started.get("url").asText() + "a.html");
+    }
+
+    @Test
+    @Needs(Needs.Thing.PERL)
+    void a_download_from_the_apps_directory_keeps_its_name() throws Exception {
+        Path hidden = Files.createDirectories(carrel.apps().resolve(".copied"));
+        Files.writeString(hidden.resolve("May report.docx"), "text");
+        Files.writeString(hidden.resolve("carrel.yaml"), "framework: static\nentrypoint: May report.docx\n");
+        Files.move(hidden, carrel.apps().resolve("copied"));
+        Await.until(
+                "the app is listed",
+                () -> carrel.send("ada", "GET", "/api/v1/apps/copied", "").statusCode() == 200);
+        String id = carrel.start("ada", "copied", "default").get("id").asText();
+        assertThat(inPathMode("/").signIn("ada").get("/s/" + id + "/").head())
+                .contains("Location: ./May%20report.docx");
     }
 
     private static String publish(String name) throws Exception {

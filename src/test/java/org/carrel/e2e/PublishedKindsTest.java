@@ -111,7 +111,7 @@ class PublishedKindsTest {
                 sum `r as.numeric(Sys.getenv("FORTY")) + read.csv("data.csv")$n`
                 """, "data.csv", "n\n2\n"));
         opens(app, "", "sum 42");
-        opens(app, "data.csv", "404 Not Found");
+        opens(app, "data.csv", "not found");
     }
 
     @Test

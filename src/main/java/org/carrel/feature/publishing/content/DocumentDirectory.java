@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
+import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.app.AppId;
@@ -23,9 +23,6 @@ import org.carrel.session.access.Documents;
 
 /// Finds the documents among the published items, by ID and by name.
 public final class DocumentDirectory implements Documents {
-    /// Matches the releases up to 0.10.0, which do not know the addresses of documents.
-    private static final Pattern OLD_VERSION = Pattern.compile("0\\.([0-9]|10)\\..*");
-
     private final Parts parts;
     private volatile Index index = new Index(Map.of(), Map.of());
 
@@ -69,8 +66,11 @@ public final class DocumentDirectory implements Documents {
                 parts.catalog().claim(app).flatMap(it -> parts.access().find(it.guid()));
         if (item.isEmpty()) return new NeedsSession();
         Result result = open(reader, item.get(), name);
-        // A load balancer may send the reader's next request to the old gateway, which can only reach a session.
-        return result instanceof Opened && hasOldGateway() ? new NeedsSession() : result;
+        // A load balancer may send the reader's next request to an old gateway, which can only reach a session.
+        return result instanceof Opened
+                        && Gateways.includeOlderVersion(parts.views().current())
+                ? new NeedsSession()
+                : result;
     }
 
     private Result open(Principal reader, ContentAccess.Item item, String name) {
@@ -97,14 +97,6 @@ public final class DocumentDirectory implements Documents {
         return PublishedDocument.previewsAndOutputs(parts, item)
                 .filter(isWanted)
                 .findFirst();
-    }
-
-    private boolean hasOldGateway() {
-        return parts.views().current().others().values().stream()
-                .filter(node -> node.unreachableSince().isEmpty())
-                .flatMap(node -> node.hint().stream())
-                .anyMatch(it -> it.roles().contains("gateway")
-                        && OLD_VERSION.matcher(it.facts().version()).matches());
     }
 
     private Map<String, Entry> entries() {
