@@ -85,7 +85,7 @@ class RenderersTest {
     @LongScenario("published-kinds")
     void a_site_that_renders_beside_its_sources_does_not_publish_them() throws Exception {
         job.variables.remove("CARREL_PARAMETERS");
-        job.write("_site.yml", "output_dir: .\nexclude: [private.csv]\n");
+        job.write("_site.yml", "output_dir: '.'\nexclude: [private.csv]\n");
         job.write("index.Rmd", "---\ntitle: A\n---\n");
         job.touch("helper.R");
         String log = job.render("rmarkdown", "index.Rmd");
