@@ -26,6 +26,7 @@ install_parts() {
     [ $target != replay ] || need Rscript "r-base-core r-cran-shiny" "the app that is replayed"
     [ $target != replay ] || need chromium chromium "records a session"
     need nginx nginx-light "a peer"
+    if [ $target = documents ]; then need curl curl "publishes and signs in"; install_missing; return; fi
     need haproxy haproxy "a peer"
     need node nodejs "runs configurable-http-proxy"
     need npm npm "fetches configurable-http-proxy"

@@ -2,7 +2,7 @@
  *
  *   --to HOST:PORT --tls CERTIFICATE --routes FILE --connections N --streams N [--seconds S] [--cpu PID,PID --ours PID,PID]
  *
- * It asks for /1k with the same headers, and checks the same: 200, one Content-Length, the origin's mark, the body.
+ * It asks for --path (default: 1k) with the same headers, and checks the same: 200, one Content-Length, the origin's mark, the body.
  */
 #define _GNU_SOURCE
 #include "load.h"
@@ -14,13 +14,14 @@
 #include <string.h>
 #include <sys/epoll.h>
 
-enum { WANTED = 1024, MAX_FIELDS = 20, WINDOW_BYTES = 15 << 20 /* a connection's, as Chromium sets it */ };
+enum { MAX_FIELDS = 20, WINDOW_BYTES = 15 << 20 /* a connection's, as Chromium sets it */ };
 
 typedef struct { nghttp2_nv fields[MAX_FIELDS]; size_t count; char mark; } Prepared;
 typedef struct { Wire wire; nghttp2_session *session; } Connection;
 typedef struct { Body body; int ok, lengths; uint64_t since; } Stream;
 
 static Prepared *prepared;
+static size_t wanted;
 static int routes, next_route, ended;
 static uint64_t asked, answered;
 static Histogram histogram;
@@ -32,10 +33,10 @@ static void put(Prepared *request, const char *name, const char *value) {
 }
 
 /* The request of HTTP/1.1, said anew: RFC 9113, 8.2 and 8.3.1. */
-static void prepare(Prepared *request, const Route *route) {
+static void prepare(Prepared *request, const Route *route, const char *name) {
     char text[MAX_HEAD], *path, *rest;
-    request_for(route, "/1k", "", text, sizeof text);
-    if (asprintf(&path, "%s/1k", route->prefix) < 0) die("out of memory");
+    request_for(route, "/", "", text, sizeof text);
+    if (asprintf(&path, "%s/%s", route->prefix, name) < 0) die("out of memory");
     put(request, ":method", "GET");
     put(request, ":authority", route->host);
     put(request, ":scheme", "https");
@@ -52,7 +53,7 @@ static void prepare(Prepared *request, const Route *route) {
 
 static void ask(nghttp2_session *session, Stream *stream) {
     Prepared *next = &prepared[next_route = (next_route + 1) % routes];
-    *stream = (Stream){.body = {.wanted = WANTED, .mark = next->mark}, .since = now_ns()};
+    *stream = (Stream){.body = {.wanted = wanted, .mark = next->mark}, .since = now_ns()};
     if (nghttp2_submit_request(session, NULL, next->fields, next->count, NULL, stream) < 0) die("no more streams");
     asked++;
 }
@@ -77,7 +78,7 @@ static int on_close(nghttp2_session *session, int32_t id, uint32_t error, void *
     (void)context;
     Stream *stream = nghttp2_session_get_stream_user_data(session, id);
     if (error) die("stream %d was reset: %s", id, nghttp2_http2_strerror(error));
-    if (!stream->ok || stream->lengths != 1 || stream->body.read != WANTED) die("wrong answer in stream %d", id);
+    if (!stream->ok || stream->lengths != 1 || stream->body.read != wanted) die("wrong answer in stream %d", id);
     note(&histogram, (now_ns() - stream->since) / 1000);
     answered++;
     if (!ended) ask(session, stream);
@@ -127,7 +128,8 @@ int h2_load(int argc, char **argv) {
     if (!option(argc, argv, "--tls", NULL)) die("h2 needs --tls CERTIFICATE");
     Route *all = read_routes(option(argc, argv, "--routes", NULL), &routes);
     prepared = calloc((size_t)routes, sizeof *prepared);
-    for (int i = 0; i < routes; i++) prepare(&prepared[i], &all[i]);
+    for (int i = 0; i < routes; i++) prepare(&prepared[i], &all[i], option(argc, argv, "--path", "1k"));
+    wanted = expect_body(option(argc, argv, "--expect", NULL), 1024);
     int epoll = epoll_create1(EPOLL_CLOEXEC);
     Connection *connections = calloc((size_t)n, sizeof *connections);
     Stream *streams = calloc((size_t)(n * each), sizeof *streams);

@@ -147,6 +147,7 @@ int http_load(int argc, char **argv) {
     handshakes = !anew ? KEPT : strcmp(anew, "resumed") == 0 ? RESUMED : FULL;
     if (anew && !option(argc, argv, "--tls", NULL)) die("--handshakes needs --tls CERTIFICATE");
     wanted = strcmp(path, "1m") == 0 ? 1 << 20 : strcmp(path, "64k") == 0 ? 64 << 10 : 1 << 10;
+    wanted = expect_body(option(argc, argv, "--expect", NULL), wanted);
     prepare(option(argc, argv, "--routes", NULL), path);
     epoll = epoll_create1(EPOLL_CLOEXEC);
     Client *clients = calloc((size_t)connections, sizeof *clients);

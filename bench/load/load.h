@@ -9,6 +9,7 @@
  *   load start  --to HOST:PORT --token T --app A                      the same through Carrel's API, see start.c
  *   load call   --to HOST:PORT --method M --path P ...                one plain request, body to stdout, see start.c
  *
+ * http and h2 compare each body with a file after --expect FILE. --encodings LIST replaces their Accept-Encoding.
  * http, ws and call speak TLS after --tls CERTIFICATE, see wire.c.
  *
  * Measuring commands print one line of JSON. They exit with 1 when a single answer was wrong: a fast wrong answer is
@@ -73,12 +74,15 @@ int get_frame(const uint8_t *bytes, size_t available, Frame *frame);
 /* routes.c: one line for each route: HOST PREFIX MARK COOKIE; PREFIX is "-" for none; COOKIE is "-" for none, "Bearer:TOKEN" for a token */
 typedef struct { char *host, *prefix, *cookie; int mark; } Route;
 Route *read_routes(const char *file, int *count);
+extern const char *accepted_encodings;
 /* a browser's request: about 390 bytes beside cookie and path */
 size_t request_for(const Route *route, const char *path, const char *extra, char *out, size_t room);
 
 /* origin.c: the body of an origin's answer, as it comes in. @return 0 when this part is wrong */
 typedef struct { size_t wanted, read; char mark; } Body;
 int take_body(Body *body, const char *part, size_t length);
+/* Makes take_body compare with the file, if there is one. @return the length of a correct body */
+size_t expect_body(const char *file, size_t otherwise);
 
 int serve(int argc, char **argv);
 int http_load(int argc, char **argv);

@@ -8,6 +8,7 @@ int main(int argc, char **argv) {
     const char *verb = argc > 1 ? argv[1] : "";
     const char *certificate = option(argc, argv, "--tls", NULL);
     if (certificate) wires_use_tls(certificate, strcmp(verb, "h2") == 0 ? "h2" : "http/1.1");
+    accepted_encodings = option(argc, argv, "--encodings", "gzip, deflate, br");
     if (strcmp(verb, "serve") == 0) return serve(argc - 2, argv + 2);
     if (strcmp(verb, "http") == 0) return http_load(argc - 2, argv + 2);
     if (strcmp(verb, "h2") == 0) return h2_load(argc - 2, argv + 2);

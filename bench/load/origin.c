@@ -52,10 +52,26 @@ static Reply reply(char mark, size_t body) {
     return made;
 }
 
+static char *expected;
+
+size_t expect_body(const char *file, size_t otherwise) {
+    enum { MAX_BYTES = 1 << 20 };
+    if (!file) return otherwise;
+    FILE *in = fopen(file, "r");
+    if (!in || !(expected = malloc(MAX_BYTES))) die("could not read %s", file);
+    size_t length = fread(expected, 1, MAX_BYTES, in);
+    fclose(in);
+    return length;
+}
+
 int take_body(Body *body, const char *part, size_t length) {
     if (length == 0) return 1;
     size_t end = body->read + length;
     if (end > body->wanted) return 0;
+    if (expected) {
+        body->read = end;
+        return memcmp(expected + end - length, part, length) == 0;
+    }
     if (body->read == 0 ? part[0] != body->mark : part[0] != 'x' && !(end == body->wanted && length == 1)) return 0;
     if (part[length - 1] != (end == body->wanted ? 'z' : end == 1 ? body->mark : 'x')) return 0;
     body->read = end;

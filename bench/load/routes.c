@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+const char *accepted_encodings;
+
 Route *read_routes(const char *file, int *count) {
     FILE *in = file ? fopen(file, "r") : NULL;
     if (!in) die("--routes FILE is needed, and must be readable");
@@ -25,10 +27,10 @@ size_t request_for(const Route *route, const char *path, const char *extra, char
         "GET %s%s HTTP/1.1\r\nHost: %s\r\n"
         "User-Agent: Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox/128.0\r\n"
         "Accept: text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8\r\n"
-        "Accept-Language: en-US,en;q=0.5\r\nAccept-Encoding: gzip, deflate, br\r\n"
+        "Accept-Language: en-US,en;q=0.5\r\nAccept-Encoding: %s\r\n"
         "Referer: %s://%s%s\r\nSec-Fetch-Dest: empty\r\nSec-Fetch-Mode: cors\r\nSec-Fetch-Site: same-origin\r\n"
         "%s%s%s%s\r\n",
-        route->prefix, path, route->host, wire_scheme(), route->host, route->prefix,
+        route->prefix, path, route->host, accepted_encodings, wire_scheme(), route->host, route->prefix,
         none ? "" : bearer ? "Authorization: Bearer " : "Cookie: ",
         none ? "" : bearer ? route->cookie + 7 : route->cookie, none ? "" : "\r\n",
         extra);

@@ -138,6 +138,9 @@ scenario_cluster_burst() {
 # Give 60 anonymous visitors a session each, and check that nothing is left behind.
 scenario_visitors() { junit VisitorsTest "visitors=$(size 60 30)"; }
 
+# Let 500 readers open 100 documents, ten each, and save a Word report. each=100 lets everybody open them all.
+scenario_readers() { junit DocumentReadersTest "readers=$(size 500 20)" "documents=$(size 100 10)"; }
+
 # Open 10,000 connections whose clients vanish, and check that nothing leaks.
 scenario_vanishing_clients() { junit ClientDisconnectTest "vanish=$(size 10000 1000)"; }
 

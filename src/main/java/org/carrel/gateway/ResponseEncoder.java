@@ -7,8 +7,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import java.time.Instant;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
@@ -55,6 +55,16 @@ final class ResponseEncoder {
             Map.entry(503, "Service Unavailable"),
             Map.entry(504, "Gateway Timeout"),
             Map.entry(505, "HTTP Version Not Supported"));
+
+    private static volatile DateLine dateLine = DateLine.at(0);
+
+    /// Formatting a date is slow, so all responses within a second share the result.
+    private record DateLine(long second, String text) {
+        static DateLine at(long second) {
+            return new DateLine(
+                    second, "Date: " + DATE.format(Instant.ofEpochSecond(second).atZone(ZoneOffset.UTC)) + "\r\n");
+        }
+    }
 
     private ResponseEncoder() {}
 
@@ -153,9 +163,10 @@ final class ResponseEncoder {
                 .add(' ')
                 .add(reason(status))
                 .add("\r\n");
-        return out.add("Date: ")
-                .add(DATE.format(ZonedDateTime.now(ZoneOffset.UTC)))
-                .add("\r\n");
+        long now = Instant.now().getEpochSecond();
+        DateLine line = dateLine;
+        if (line.second() != now) dateLine = line = DateLine.at(now);
+        return out.add(line.text());
     }
 
     private static void end(ByteArrayBuilder out, boolean close) {
