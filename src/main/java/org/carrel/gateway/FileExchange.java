@@ -10,7 +10,7 @@ import org.carrel.gateway.files.ByteRange;
 import org.carrel.gateway.files.FileErrors;
 import org.carrel.gateway.files.FileRequest;
 import org.carrel.gateway.files.FileResponse;
-import org.carrel.gateway.files.StoredFile;
+import org.carrel.gateway.files.ServedFile;
 import org.carrel.gateway.http1.RawRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +23,7 @@ final class FileExchange implements Exchange {
     private final GatewayClient client;
     private final GatewayContext parts;
     private final FileRequest request;
-    private @Nullable StoredFile file;
+    private @Nullable ServedFile file;
     private @Nullable BodyWriter fromMemory;
     private @Nullable DiskWriter fromDisk;
     private boolean over;
@@ -54,7 +54,7 @@ final class FileExchange implements Exchange {
     private void lookUp() {
         Runnable next = () -> reply(FileErrors.unavailable(request));
         try {
-            Optional<StoredFile> found = parts.files.open(request);
+            Optional<ServedFile> found = parts.files.open(request);
             next = () -> found.ifPresentOrElse(this::respondIfAllowed, () -> reply(FileErrors.notFound(request)));
         } catch (IOException | RuntimeException failed) {
             log.warn("could not open published files cause=\"{}\"", failed.toString());
@@ -67,7 +67,7 @@ final class FileExchange implements Exchange {
     }
 
     /// The lookup may have waited a long time for another node.
-    private void respondIfAllowed(StoredFile found) {
+    private void respondIfAllowed(ServedFile found) {
         if (!over && request.target.isAllowed().getAsBoolean()) respond(found);
         else {
             found.close();
@@ -75,7 +75,7 @@ final class FileExchange implements Exchange {
         }
     }
 
-    private void respond(StoredFile found) {
+    private void respond(ServedFile found) {
         file = found;
         switch (FileResponse.of(request, found, parts.pages)) {
             case FileResponse.Reply(var answer) -> reply(answer);
@@ -88,7 +88,7 @@ final class FileExchange implements Exchange {
         }
     }
 
-    private void writeBody(StoredFile found, ByteRange range) {
+    private void writeBody(ServedFile found, ByteRange range) {
         if (found.content.isPresent()) fromMemory = new BodyWriter(client, found.content.get(), range, this::finish);
         else fromDisk = new DiskWriter(client, found.path, range, request.target.isAllowed(), this::finish);
         clientWritable();

@@ -188,8 +188,10 @@ class DocumentReadersTest {
 
     private static void permit(PublishClient owner, String app, String json) throws Exception {
         try (SimpleHttp http = new SimpleHttp(owner.portal())) {
-var response = http.send("POST", "/api/v1/published/" + app + "/permissions", SimpleHttp.bearer(owner.key()), json);
-assertThat(response.statusCode()).as(response.body()).isEqualTo(200); }
+            var response = http.send(
+                    "POST", "/api/v1/published/" + app + "/permissions", SimpleHttp.bearer(owner.key()), json);
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        }
     }
 
     private static List<ProcessHandle> children(RunningCarrel carrel) {

@@ -14,7 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Answer.File.Use;
-import org.carrel.base.http.FileTree;
+import org.carrel.base.http.ServedTree;
 import org.carrel.gateway.support.DirectoryTree;
 import org.carrel.gateway.support.GatewayFixture;
 import org.carrel.gateway.support.RawClient;
@@ -37,7 +37,7 @@ class FileServerTest {
 
     private GatewayFixture gateway;
     private RawClient client;
-    private volatile FileTree tree;
+    private volatile ServedTree tree;
     private volatile Use use = Use.PAGE;
     private volatile boolean isAllowed = true;
 
@@ -221,8 +221,8 @@ class FileServerTest {
     }
 
     /// @param results the files that arrive for each request, or an empty list for a failure
-    private record RemoteTree(String id, Semaphore requests, BlockingQueue<List<FileTree>> results)
-            implements FileTree {
+    private record RemoteTree(String id, Semaphore requests, BlockingQueue<List<ServedTree>> results)
+            implements ServedTree {
         RemoteTree(String id) {
             this(id, new Semaphore(0), new LinkedBlockingQueue<>());
         }
@@ -230,7 +230,7 @@ class FileServerTest {
         @Override
         public Local open() throws IOException, InterruptedException {
             requests.release();
-            List<FileTree> result = results.take();
+            List<ServedTree> result = results.take();
             if (result.isEmpty()) throw new IOException("no node has the files");
             return result.getFirst().open();
         }
@@ -240,7 +240,7 @@ class FileServerTest {
         }
     }
 
-    private FileTree version(String text) throws IOException {
+    private ServedTree version(String text) throws IOException {
         write(text + "/index.html", text);
         return new DirectoryTree(directory.resolve(text), "");
     }

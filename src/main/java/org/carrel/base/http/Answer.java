@@ -71,7 +71,7 @@ public sealed interface Answer {
     /// @param path the end of the request's path, which is percent-encoded and starts with a slash
     /// @param isAllowed repeats the access decision during a transfer, without blocking
     /// @param headers additional headers for the response
-    record File(FileTree tree, String path, Use use, BooleanSupplier isAllowed, List<Header> headers)
+    record File(ServedTree tree, String path, Use use, BooleanSupplier isAllowed, List<Header> headers)
             implements Answer {
         public enum Use {
             /// A browser shows the file and runs its scripts.
@@ -82,7 +82,7 @@ public sealed interface Answer {
             WITH_KEY
         }
 
-        public File(FileTree tree, String path, Use use, BooleanSupplier isAllowed) {
+        public File(ServedTree tree, String path, Use use, BooleanSupplier isAllowed) {
             this(tree, path, use, isAllowed, List.of());
         }
 

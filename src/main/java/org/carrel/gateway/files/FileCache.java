@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
-import org.carrel.base.http.FileTree;
+import org.carrel.base.http.ServedTree;
 
 /// Finds requested files, and keeps small and compressed files in memory. A tree never changes, so no entry becomes
 /// outdated. All event loops share one instance.
@@ -29,7 +29,7 @@ public final class FileCache {
     /// This also matches absolute paths and `..`.
     private static final Pattern HIDDEN = Pattern.compile("(^|/)[./]|^(manifest\\.json|carrel\\.yaml)/?\\z");
 
-    private final MemoryCache<Key, StoredFile> cache;
+    private final MemoryCache<Key, ServedFile> cache;
 
     /// Limits compression to one core. Event loops never take this lock.
     private final Lock compressor = new ReentrantLock(true);
@@ -41,23 +41,23 @@ public final class FileCache {
     }
 
     /// Opens the file if it is in memory. This method never blocks.
-    public Optional<StoredFile> openCached(FileRequest request) {
+    public Optional<ServedFile> openCached(FileRequest request) {
         return cache.open(new Key(request.target.tree().id(), request.name, request.acceptsGzip));
     }
 
     /// Opens the file, or returns empty if it is missing or hidden. This method blocks.
-    public Optional<StoredFile> open(FileRequest request) throws IOException, InterruptedException {
-        FileTree.Local tree = request.target.tree().open();
+    public Optional<ServedFile> open(FileRequest request) throws IOException, InterruptedException {
+        ServedTree.Local tree = request.target.tree().open();
         Key key = new Key(tree.id(), request.name, request.acceptsGzip);
-        Optional<StoredFile> cached = cache.open(key);
+        Optional<ServedFile> cached = cache.open(key);
         if (cached.isPresent()) return cached;
         Optional<Path> path = find(tree, request.name);
         if (path.isEmpty()) return Optional.empty();
-        StoredFile file = StoredFile.onDisk(tree, path.get(), Files.size(path.get()));
+        ServedFile file = ServedFile.onDisk(tree, path.get(), Files.size(path.get()));
         return Optional.of(load(key, tree, file).orElse(file));
     }
 
-    private static Optional<Path> find(FileTree.Local tree, String name) {
+    private static Optional<Path> find(ServedTree.Local tree, String name) {
         if (HIDDEN.matcher(name).find()) return Optional.empty();
         try {
             Path path = tree.directory()
@@ -72,26 +72,26 @@ public final class FileCache {
     }
 
     /// @return empty if the file must be sent from the disk
-    private Optional<StoredFile> load(Key key, FileTree.Local tree, StoredFile file)
+    private Optional<ServedFile> load(Key key, ServedTree.Local tree, ServedFile file)
             throws IOException, InterruptedException {
         if (file.length > cache.maxBytes() / 4) return Optional.empty();
         if (key.acceptsGzip() && file.length >= MIN_COMPRESSED_BYTES && file.type.isCompressible())
             return compress(key, tree, file.path);
         if (file.length > MAX_PLAIN_BYTES) return Optional.empty();
-        return cache.add(key, StoredFile.inMemory(tree, file.path, Files.readAllBytes(file.path), false));
+        return cache.add(key, ServedFile.inMemory(tree, file.path, Files.readAllBytes(file.path), false));
     }
 
-    private Optional<StoredFile> compress(Key key, FileTree.Local tree, Path path)
+    private Optional<ServedFile> compress(Key key, ServedTree.Local tree, Path path)
             throws IOException, InterruptedException {
         if (!compressor.tryLock(COMPRESSOR_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) return cache.open(key);
         try {
-            Optional<StoredFile> cached = cache.open(key);
+            Optional<ServedFile> cached = cache.open(key);
             if (cached.isPresent()) return cached;
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             try (GZIPOutputStream out = new GZIPOutputStream(bytes, 16 * 1024)) {
                 Files.copy(path, out);
             }
-            return cache.add(key, StoredFile.inMemory(tree, path, bytes.toByteArray(), true));
+            return cache.add(key, ServedFile.inMemory(tree, path, bytes.toByteArray(), true));
         } finally {
             compressor.unlock();
         }

@@ -67,7 +67,7 @@ public final class FileRequest {
     }
 
     /// Returns empty for the whole file. A resumed download must not join parts of two versions.
-    Optional<ByteRange> rangeOf(StoredFile file) {
+    Optional<ByteRange> rangeOf(ServedFile file) {
         boolean applies = !range.isEmpty() && (ifRange.isEmpty() || ifRange.equals(file.tag));
         return applies ? ByteRange.parse(range, file.length) : Optional.empty();
     }

@@ -17,7 +17,7 @@ public sealed interface FileResponse {
     record Reply(Answer.Whole answer) implements FileResponse {}
 
     /// Evaluates the request's conditions in the order of RFC 9110 13.2.2.
-    static FileResponse of(FileRequest request, StoredFile file, Pages pages) {
+    static FileResponse of(FileRequest request, ServedFile file, Pages pages) {
         Optional<Answer.Whole> link = request.isForPage() ? linkTo(file, request, pages) : Optional.empty();
         if (link.isPresent()) return new Reply(link.get().with("Cache-Control", "no-store"));
         if (request.requiresOtherVersion(file.tag))
@@ -38,7 +38,7 @@ public sealed interface FileResponse {
     }
 
     /// Leads a browser to another URL if relative links would break at this one, or if the window would stay empty.
-    private static Optional<Answer.Whole> linkTo(StoredFile file, FileRequest request, Pages pages) {
+    private static Optional<Answer.Whole> linkTo(ServedFile file, FileRequest request, Pages pages) {
         String name = request.name;
         if (name.equals(file.name) || name.endsWith("/")) return Optional.empty();
         if (!name.isEmpty()) return Optional.of(redirect(request, name.substring(name.lastIndexOf('/') + 1) + "/"));
@@ -57,7 +57,7 @@ public sealed interface FileResponse {
 
     /// Clients must ask each time, because the version and the audience can change. The tag of a compressed file is
     /// weak, so that no client continues that file with a range of the plain file.
-    private static List<Header> cacheHeaders(StoredFile file) {
+    private static List<Header> cacheHeaders(ServedFile file) {
         List<Header> headers = new ArrayList<>(16);
         headers.add(new Header("Cache-Control", "private, no-cache"));
         headers.add(new Header("ETag", file.isGzip ? "W/" + file.tag : file.tag));
@@ -66,7 +66,7 @@ public sealed interface FileResponse {
         return headers;
     }
 
-    private static void addTypeAndName(List<Header> headers, FileRequest request, StoredFile file) {
+    private static void addTypeAndName(List<Header> headers, FileRequest request, ServedFile file) {
         String type = switch (request.target.use()) {
             case PAGE -> file.type.withCharset();
             case SANDBOXED -> file.type.isScriptOrStyle() ? "text/plain" : file.type.value();

@@ -34,8 +34,8 @@ record FileType(String value) {
 
     private static Map<String, String> parse(String table) {
         Map<String, String> types = new HashMap<>();
-        table.lines().map(line -> line.split(" ", -1)).forEach(words -> {
-            for (int i = 1; i < words.length; i++) types.put(words[i], words[0]);
+        table.lines().map(line -> line.split(" ", -1)).forEach(columns -> {
+            for (int i = 1; i < columns.length; i++) types.put(columns[i], columns[0]);
         });
         return Map.copyOf(types);
     }

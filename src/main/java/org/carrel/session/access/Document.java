@@ -2,7 +2,7 @@ package org.carrel.session.access;
 
 import java.net.InetAddress;
 import java.time.Instant;
-import org.carrel.base.http.FileTree;
+import org.carrel.base.http.ServedTree;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.text.Message;
@@ -34,7 +34,7 @@ public interface Document {
 
     boolean isPin();
 
-    FileTree files();
+    ServedTree files();
 
     /// @param from distinguishes the readers who are not signed in
     void recordVisit(Owner reader, InetAddress from);

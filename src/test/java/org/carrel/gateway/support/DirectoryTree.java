@@ -1,10 +1,10 @@
 package org.carrel.gateway.support;
 
 import java.nio.file.Path;
-import org.carrel.base.http.FileTree;
+import org.carrel.base.http.ServedTree;
 
 /// Published files that are already on this node.
-public record DirectoryTree(Path directory, String startPage) implements FileTree {
+public record DirectoryTree(Path directory, String startPage) implements ServedTree {
     @Override
     public String id() {
         return directory + " " + startPage;

@@ -1,6 +1,6 @@
 package org.carrel.feature.publishing.content;
 
-import org.carrel.base.http.FileTree;
+import org.carrel.base.http.ServedTree;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.service.PublishRefusal;
@@ -13,5 +13,5 @@ public interface ContentFiles {
     }
 
     /// Returns the newest output of a built version, or else the files from its build. This method never blocks.
-    FileTree current(PublishedApp app, AppVersion version);
+    ServedTree current(PublishedApp app, AppVersion version);
 }

@@ -3,7 +3,7 @@ package org.carrel.feature.publishing.content;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.carrel.base.http.FileTree;
+import org.carrel.base.http.ServedTree;
 import org.carrel.domain.Digest;
 import org.carrel.feature.publishing.model.AppVersion;
 import org.carrel.feature.publishing.model.Output;
@@ -17,8 +17,8 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30);
 
     @Override
-    public FileTree current(PublishedApp app, AppVersion version) {
-        return new FileTree() {
+    public ServedTree current(PublishedApp app, AppVersion version) {
+        return new ServedTree() {
             @Override
             public String id() {
                 return outputs.newest(app, version).value();
@@ -32,8 +32,8 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
     }
 
     /// Returns the files of one run, without blocking.
-    public FileTree of(Output output) {
-        return new FileTree() {
+    public ServedTree of(Output output) {
+        return new ServedTree() {
             @Override
             public String id() {
                 return output.files().value();
@@ -46,7 +46,7 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
         };
     }
 
-    private FileTree.Local unpack(AppVersion version, Digest files) throws IOException, InterruptedException {
+    private ServedTree.Local unpack(AppVersion version, Digest files) throws IOException, InterruptedException {
         Path directory = installer
                 .awaitTree(files, FETCH_TIMEOUT)
                 .orElseThrow(() -> new IOException("the files are still being downloaded or unpacked"));
@@ -54,6 +54,6 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
         Release built = version.release().orElseThrow();
         String startPage =
                 files.equals(built.files()) ? built.runtime().getOrDefault("entry", "") : outputs.startPage(directory);
-        return new FileTree.Local(files.value(), directory, startPage);
+        return new ServedTree.Local(files.value(), directory, startPage);
     }
 }

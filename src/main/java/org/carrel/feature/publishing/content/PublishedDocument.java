@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.carrel.base.http.FileTree;
+import org.carrel.base.http.ServedTree;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.SessionId;
@@ -82,7 +82,7 @@ record PublishedDocument(
     }
 
     @Override
-    public FileTree files() {
+    public ServedTree files() {
         return output.isPresent()
                 ? parts.files().of(output.get())
                 : parts.files().current(item.app(), source);

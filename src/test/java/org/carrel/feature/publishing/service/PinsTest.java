@@ -18,9 +18,9 @@ import java.util.Set;
 import org.carrel.auth.identity.SignedTokens.Claim;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.http.Answer;
-import org.carrel.base.http.FileTree;
 import org.carrel.base.http.Handler;
 import org.carrel.base.http.Request.AuthMethod;
+import org.carrel.base.http.ServedTree;
 import org.carrel.base.json.Json;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.Visitors;
@@ -337,7 +337,7 @@ class PinsTest {
         if (answer instanceof Answer.Whole whole)
             return whole.status() + " " + new String(whole.body(), StandardCharsets.UTF_8);
         var file = (Answer.File) answer;
-        FileTree.Local tree = file.tree().open();
+        ServedTree.Local tree = file.tree().open();
         return "200 "
                 + Files.readString(tree.directory()
                         .resolve(

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// A directory of files that never change, which this node may still have to download.
-public interface FileTree {
+public interface ServedTree {
     /// Returns a name for the content that is the same on all nodes. This method never blocks.
     String id();
 

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.carrel.base.Digests;
-import org.carrel.base.http.FileTree;
+import org.carrel.base.http.ServedTree;
 
 /// A file that is ready to be sent, from memory or from the disk. It must be closed once after use.
-public final class StoredFile extends MemoryCache.Entry {
+public final class ServedFile extends MemoryCache.Entry {
     /// The approximate size of an entry without its content and names.
     private static final int ENTRY_BYTES = 512;
 
@@ -28,7 +28,7 @@ public final class StoredFile extends MemoryCache.Entry {
     /// The quoted entity tag. It must not reveal the tree's ID, which protects the directory from local users.
     final String tag;
 
-    private StoredFile(FileTree.Local tree, Path path, long length, Optional<byte[]> content, boolean isGzip) {
+    private ServedFile(ServedTree.Local tree, Path path, long length, Optional<byte[]> content, boolean isGzip) {
         super(length
                 + ENTRY_BYTES
                 + (long) BYTES_PER_NAME_CHARACTER * path.toString().length());
@@ -41,12 +41,12 @@ public final class StoredFile extends MemoryCache.Entry {
         tag = '"' + HexFormat.of().formatHex(Digests.sha256(tree.id() + "/" + name), 0, 12) + '"';
     }
 
-    static StoredFile onDisk(FileTree.Local tree, Path path, long length) {
-        return new StoredFile(tree, path, length, Optional.empty(), false);
+    static ServedFile onDisk(ServedTree.Local tree, Path path, long length) {
+        return new ServedFile(tree, path, length, Optional.empty(), false);
     }
 
-    static StoredFile inMemory(FileTree.Local tree, Path path, byte[] content, boolean isGzip) {
-        return new StoredFile(tree, path, content.length, Optional.of(content), isGzip);
+    static ServedFile inMemory(ServedTree.Local tree, Path path, byte[] content, boolean isGzip) {
+        return new ServedFile(tree, path, content.length, Optional.of(content), isGzip);
     }
 
     String fileName() {
