@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class NotebookPageTest {
+class HiddenCodeRemovalTest {
     private static final String INPUT = """
 
             <div class="jp-Cell-inputWrapper" tabindex="0"><div class="jp-Collapser">
