@@ -375,6 +375,25 @@ scenario_report_outputs() {
     junit ReportOutputsTest
 }
 
+# Receive the emails that blastula and Quarto write for runs with parameters. Supply blastula=SOURCE.
+scenario_report_email() {
+    need_root
+    need_parameter blastula 'the path of its source package from CRAN, or of a checkout; conda-forge does not have it'
+    need_conda kinds-quarto quarto
+    need_conda report-mail-r r-base=4.4 r-commonmark r-dplyr r-getpass r-here r-httr r-rmarkdown r-stringr r-uuid
+    blastula=${parameters##* -Dcarrel.blastula=}
+    with_progress 'installing blastula' "$RESULTS/blastula.log" "$CACHE/report-mail-r/bin/R" CMD INSTALL "${blastula%% *}"
+    link_into_opt
+    junit ReportEmailTest "r=$CACHE/report-mail-r"
+}
+
+# Request runs with parameters in a cluster that has a node with version 0.10.0.
+scenario_mixed_parameters() {
+    need_root
+    build_release "$ROOT" 16089a64
+    junit MixedParametersTest "from=$older"
+}
+
 # Renew a certificate from pebble under open pages on three nodes, and kill the ordering node.
 scenario_certificate_renewal() {
     need_root

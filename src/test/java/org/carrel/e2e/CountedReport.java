@@ -15,6 +15,7 @@ record CountedReport(Path directory) {
     private static final String SOURCE = """
     ---
     title: Sales
+    params: {region: all, top: 3}
     output: {html_document: {self_contained: false, mathjax: null, theme: null, highlight: null}}
     ---
     ```{r echo=FALSE}
