@@ -3,7 +3,7 @@ import { facts, get, Trouble } from "./api.js";
 import { buildLog } from "./buildlog.js";
 import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, toast } from "./frame.js";
-import { audienceOf, isApi } from "./publishedlabels.js";
+import { audienceOf } from "./publishedlabels.js";
 import { renderSections, sectionsAt } from "./publishedsections.js";
 import { isSilent, previewOf, tile } from "./session.js";
 import { appUse, linkField } from "./appactivity.js";
@@ -121,8 +121,8 @@ function headOf(app) {
   return [
     h("div.row.between", {}, h("div.row", {}, app.pictureUrl && tile(app.title, app.pictureUrl), h("h1", {}, app.title)), h("div.row", {}, rename, isOpen && h("a.button.plain", { href: app.url, target: "_blank" }, t("session.open")))),
     app.description && h("p.soft", { key: "description" }, app.description),
-    app.runFailedAt && h("a.sheet.attention", { key: "failed", href: "#schedule" }, t("schedule.failed")),
-    h("p.summary", {}, app.live ? t("published.live", { number: app.live }) : t("published.not-live"), " ", app.offered && !isApi(app) && use.summary.textContent),
+    app.runFailedAt && h("a.sheet.attention.warning", { key: "failed", href: "#schedule" }, t("schedule.failed")),
+    h("p.summary", {}, app.live ? t("published.live", { number: app.live }) : t("published.not-live"), " ", app.offered && !/(api|static|script)$/.test(app.kind) && use.summary.textContent),
     app.live && !app.offered && h("p.sheet.attention", { key: "taken" }, t("published.taken", app)),
     !mayPublish && h("p.sheet.attention", { key: "may-not" }, t("published.may-not")),
     isOpen && h("div", { key: app.url }, linkField(location.origin + app.url)),
