@@ -43,6 +43,7 @@ class ApiPagesTest {
     /// FastAPI loads Swagger UI from the internet, so the test supplies Plumber's copy.
     private static final Path SWAGGER_UI =
             Path.of(System.getProperty("carrel.swagger-ui", "/usr/lib/R/site-library/swagger/dist3"));
+    private static final String OPTIONS = "section[aria-labelledby=options] dd";
     private static final String PLUMBER = """
             #* @filter own_cors
             function(res) {
@@ -105,6 +106,7 @@ class ApiPagesTest {
         assertThat(fetch(page, withKey())).contains("Failed to fetch");
 
         owner.getByLabel("Edit: Options").click();
+        PublishedPageTest.reauthenticate(owner);
         owner.fill("#option-origins", "example.org");
         owner.click("dialog button.primary");
         assertThat(owner.locator("dialog .problem")).containsText("is not an origin");
@@ -112,8 +114,7 @@ class ApiPagesTest {
         owner.fill("#option-origins", "page\nhttps://example.org/");
         owner.fill("#option-rate-limit", "600");
         owner.click("dialog button.primary");
-        assertThat(owner.locator("section[aria-labelledby=options] dd"))
-                .hasText(new String[] {"https://example.org, page", "600"});
+        assertThat(owner.locator(OPTIONS)).hasText(new String[] {"https://example.org, page", "600"});
         assertUsable(owner, "options");
 
         assertThat(fetch(page, withKey())).isEqualTo("200 [\"Brest\"]");
@@ -126,7 +127,13 @@ class ApiPagesTest {
         assertThat(fetch(page, Map.of())).startsWith("200 ");
         assertThat(fetch(page, Map.of())).matches("429 .*rate limit.* after \\d+");
         assertThat(fetch(page, withKey())).as("another client").startsWith("200 ");
-        post("/options", Map.of("name", "rate-limit", "value", "default"));
+
+        assertThat(owner.locator(OPTIONS)).containsText(new String[] {"page", "1", "No"});
+        owner.getByLabel("Edit: Options").click();
+        owner.fill("#option-rate-limit", "");
+        owner.check("dialog input[type=checkbox]");
+        owner.click("dialog button.primary");
+        assertThat(owner.locator(OPTIONS)).containsText(new String[] {"page", "No limit", "Yes"});
 
         assertThat(command("origins", "--remove", "page")).contains("origins: https://example.org\n");
         assertThat(fetch(page, Map.of())).contains("Failed to fetch");
