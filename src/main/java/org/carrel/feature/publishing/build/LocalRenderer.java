@@ -126,20 +126,22 @@ record LocalRenderer(
     @Override
     public void removeHiddenCode(AppVersion version, Path output, ReleaseFiles files)
             throws PublishRefusal, IOException, InterruptedException {
-        if (NotebookPage.removeInput(output.resolve(startPage(output)), hiddenInput(version, files)))
+        if (NotebookPage.removeInputOnce(
+                output.resolve(startPage(output)), version.id(), () -> hiddenInput(version, files)))
             log.info("removed hidden code from a notebook's page bundle_id={}", version.id());
     }
 
-    private static HiddenInput hiddenInput(AppVersion version, ReleaseFiles files)
+    private static Optional<HiddenInput> hiddenInput(AppVersion version, ReleaseFiles files)
             throws PublishRefusal, InterruptedException {
         String recorded = version.release().orElseThrow().runtime().get(HiddenInput.PROPERTY);
-        if (recorded != null) return HiddenInput.valueOf(recorded);
+        if (recorded != null) return Optional.of(HiddenInput.valueOf(recorded));
         try {
-            return ClientManifest.read(files.manifest(version.bundle())).hiddenInput();
+            return Optional.of(
+                    ClientManifest.read(files.manifest(version.bundle())).hiddenInput());
         } catch (IOException lost) {
             // Early versions kept a bundle on one node only. The page must survive the loss of that node.
             log.warn("could not check a notebook for hidden code bundle_id={}", version.id());
-            return HiddenInput.NONE;
+            return Optional.empty();
         }
     }
 

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.carrel.base.file.AtomicFile;
+import org.carrel.feature.publishing.service.PublishRefusal;
 
 /// Removes the input of code cells from a page that nbconvert has rendered. The class names come from nbconvert's
 /// templates `lab` and `classic`. Code is escaped in these pages, so it never looks like a tag.
@@ -20,7 +22,31 @@ final class NotebookPage {
 
     private static final Pattern DIV = Pattern.compile("<div[^>]*? class=\"([^\"]*)\"");
 
+    interface HiddenInputLookup {
+        /// @return empty if the publisher's choice is unavailable at the moment
+        Optional<HiddenInput> find() throws PublishRefusal, InterruptedException;
+    }
+
     private NotebookPage() {}
+
+    /// Checks the page only once for each version, because any reader can request a missing file again and again. The
+    /// marker is beside the page, so a page that is unpacked again is checked again.
+    static boolean removeInputOnce(Path page, int version, HiddenInputLookup lookup)
+            throws PublishRefusal, IOException, InterruptedException {
+        Path marker = page.resolveSibling(".checked-" + version);
+        if (Files.exists(marker)) return false;
+        Optional<HiddenInput> hidden = lookup.find();
+        if (hidden.isEmpty()) return false;
+        boolean isChanged = removeInput(page, hidden.get());
+        try {
+            // After a power failure, the marker must not exist beside the uncorrected page.
+            AtomicFile.sync(page.resolveSibling("."));
+            Files.createFile(marker);
+        } catch (IOException _) {
+            // Another request was faster, or the disk is full. The page is correct in both cases.
+        }
+        return isChanged;
+    }
 
     /// Replaces the page in one step if it shows hidden code, and returns whether it did.
     static boolean removeInput(Path page, HiddenInput hidden) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,17 @@ class HiddenCodeRemovalTest {
                 <div class="jp-Cell-outputWrapper"><div class="input">42</div><img src="%s"></div></div>
                 <div class="jp-Cell jp-CodeCell celltag_hide_input_later" id="b">%s</div>
                 """.formatted(taggedInput, "A".repeat(20_000), otherInput);
+    }
+
+    @Test
+    void checks_a_page_once_for_each_version_whose_choice_is_known(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("report.html"), page(INPUT, INPUT));
+        NotebookPage.removeInputOnce(file, 1, Optional::empty);
+        NotebookPage.removeInputOnce(file, 1, () -> Optional.of(HiddenInput.TAGGED));
+        NotebookPage.removeInputOnce(file, 1, () -> Optional.of(HiddenInput.ALL));
+        assertThat(file).hasContent(page("", INPUT));
+        NotebookPage.removeInputOnce(file, 2, () -> Optional.of(HiddenInput.ALL));
+        assertThat(file).hasContent(page("", ""));
     }
 
     @Test
