@@ -151,7 +151,7 @@ final class PublishingStartup implements Feature.Startup {
         runs = new RunStore(node.store.map(RunStore.TYPE));
         schedules = new ScheduleStartup(node, store, runs);
         archives = node.content.of(ContentArea.ARCHIVES);
-        publicApps = new PublicApps(store, node.store.map(PublicApps.TYPE), rules.visitors());
+        publicApps = new PublicApps(store, node.store.map(PublicApps.TYPE), options, rules.visitors());
         node.apps.configured.onReload(
                 () -> publicApps.setSuspended(!RevisedRules.of(node).stillAllowsVisitors()));
         pinRetention = new PinRetention(store, node.store, options, archives);

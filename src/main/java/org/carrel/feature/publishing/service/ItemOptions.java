@@ -3,6 +3,8 @@ package org.carrel.feature.publishing.service;
 import static org.carrel.domain.Require.require;
 
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -63,6 +65,15 @@ public final class ItemOptions {
         update(
                 guid,
                 it -> it.with(option, it.of(option).setAt(records.map().now(), number.orElse(0), records.writer())));
+    }
+
+    /// Turns off the permissions that only public items show, so that opening the item again does not restore them.
+    /// This method does not wait for other nodes.
+    void closeToVisitors(String guid) {
+        OptionValues known = values(guid);
+        for (Option.Flag flag : List.of(Option.KEYLESS, Option.VISITOR_KEY))
+            if (known.of(flag).inForce())
+                records.map().merge(Map.of(guid, known.with(flag, known.of(flag).revoke(records.writer()))));
     }
 
     public void add(String guid, Option.Members option, String member) throws PublishRefusal {

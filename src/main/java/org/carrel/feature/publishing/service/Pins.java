@@ -47,11 +47,6 @@ public final class Pins {
         return app.isPin() && !options.isOn(app.guid(), Option.KEYLESS);
     }
 
-    /// The option must not come back into force when a client makes the pin public again.
-    void closeToVisitors(PublishedApp app) throws PublishRefusal {
-        if (options.isOn(app.guid(), Option.KEYLESS)) options.set(app.guid(), Option.KEYLESS, false);
-    }
-
     /// Keeps the version if the app is a pin and the caller is a published item. This may wait for the disk.
     public void recordRead(Principal caller, PublishedApp app, AppVersion version, String path) {
         caller.callingItem()

@@ -18,6 +18,7 @@ public final class PublicApps {
 
     private final PublishedAppStore store;
     private final PerAppRecords<Right> records;
+    private final ItemOptions options;
     private final boolean allowed;
     private volatile boolean isSuspended;
     /// The records from this node's disk. A gateway that joins or returns with outdated settings must not close the
@@ -25,7 +26,9 @@ public final class PublicApps {
     private final Map<String, Right> atStartup;
 
     /// @param limit the setting `publishing.visitors`. If it is empty, no app is public on this node
-    public PublicApps(PublishedAppStore store, ReplicatedMap<Right> map, Optional<Visitors> limit) {
+    public PublicApps(
+            PublishedAppStore store, ReplicatedMap<Right> map, ItemOptions options, Optional<Visitors> limit) {
+        this.options = options;
         this.store = store;
         records = store.attach(map, (app, right) -> right.inForce() && !isSuspended ? app.withVisitors(limit) : app);
         allowed = limit.isPresent();
@@ -49,6 +52,7 @@ public final class PublicApps {
 
     /// Closes an app even if it appears to be closed, because another gateway may be opening it.
     void close(String guid) throws PublishRefusal, InterruptedException {
+        if (records.get(guid).filter(Right::inForce).isPresent()) options.closeToVisitors(guid);
         if (allowed || records.get(guid).isPresent()) records.enforce(guid, this::revoked);
     }
 
@@ -60,6 +64,7 @@ public final class PublicApps {
             Optional<Right> granted =
                     Optional.ofNullable(atStartup.get(app.guid())).filter(Right::inForce);
             if (granted.isEmpty()) continue;
+            options.closeToVisitors(app.guid());
             records.map().merge(Map.of(app.guid(), revoked(granted)));
             audit.note(Audit.Entry.of(Audit.EventType.PUBLISHED_CHANGED, "carrel", Audit.Entry.OK)
                     .with("app", app.app())

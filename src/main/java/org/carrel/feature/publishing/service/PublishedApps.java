@@ -298,7 +298,6 @@ public record PublishedApps(
             requireVisitorsAllowed();
             publicApps.open(found.guid());
         } else publicApps.close(found.guid());
-        if (found.isPublic() && !wanted) pins.closeToVisitors(found);
         if (wanted != found.isPublic()) auditChange(actor, found, "visitors", wanted);
         return store().findIncludingDeleted(found.guid()).orElseThrow();
     }

@@ -13,6 +13,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Visitors;
 import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Option;
 import org.carrel.support.Stores;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,12 +88,31 @@ class PublicAppsTest {
     }
 
     @Test
+    void closing_turns_off_the_permissions_for_visitors() throws Exception {
+        publish(false);
+        at(1).setPublic(ADA, guid, true);
+        lab.node(1).options.set(guid, Option.VISITOR_KEY, true);
+        at(1).setPublic(ADA, guid, false);
+        assertThat(lab.node(2).options.isOn(guid, Option.VISITOR_KEY)).isFalse();
+
+        at(1).setPublic(ADA, guid, true);
+        lab.node(1).options.set(guid, Option.KEYLESS, true);
+        restartWith(Optional.empty());
+        restartWith(LIMIT);
+        assertThat(lab.node(1).options.isOn(guid, Option.KEYLESS)).isFalse();
+    }
+
+    @Test
     void a_gateway_that_joins_without_the_setting_does_not_close_apps() throws Exception {
         publish(false);
         at(1).setPublic(ADA, guid, true);
         try (ReplicatedStore joining = Stores.inMemory(lab.clock)) {
             PublishedAppStore apps = new PublishedAppStore(joining.map(PublishedAppStore.TYPE), lab.accounts);
-            PublicApps publicApps = new PublicApps(apps, joining.map(PublicApps.TYPE), Optional.empty());
+            PublicApps publicApps = new PublicApps(
+                    apps,
+                    joining.map(PublicApps.TYPE),
+                    new ItemOptions(apps, joining.map(ItemOptions.TYPE)),
+                    Optional.empty());
             Stores.exchange(joining, lab.node(1).store);
             publicApps.closeUnlessAllowed(lab.audit::add);
             Stores.exchange(joining, lab.node(1).store);

@@ -243,7 +243,7 @@ final class PublishingFixture implements AutoCloseable {
             pins = new Pins(appStore, store.map(Pins.TYPE), pinRetention, options);
             deployments =
                     new Deployments(new Deployments.Parts(name, true, shared, pinRetention, archives, rules, clock));
-            PublicApps publicApps = new PublicApps(appStore, store.map(PublicApps.TYPE), visitors);
+            PublicApps publicApps = new PublicApps(appStore, store.map(PublicApps.TYPE), options, visitors);
             publicApps.closeUnlessAllowed(audit::add);
             items = new ItemRights(
                     appStore,
