@@ -141,7 +141,10 @@ need_vetiver() {
     for project in rstudio/bundle@v0.1.3 r-lib/cereal@v0.1.0 meztez/rapidoc@12181fe rstudio/vetiver-r@v0.2.7; do
         need_from_github clients/pins-r "$project" R CMD INSTALL
     done
-    need_from_github clients/pins-python rstudio/vetiver-python@v0.2.6 pip install --no-deps --no-build-isolation
+    # Version 1.28.2 from conda-forge lacks the module rsconnect.subprocesses, which vetiver imports.
+    for project in posit-dev/rsconnect-python@1.28.2 rstudio/vetiver-python@v0.2.6; do
+        need_from_github clients/pins-python "$project" pip install --no-deps --no-build-isolation --force-reinstall
+    done
 }
 
 # The variable CARREL_TEST_GITHUB can name a mirror, or a directory that has the clones as OWNER/NAME.
@@ -153,6 +156,8 @@ need_from_github() { # $1: conda environment, $2: OWNER/NAME@REVISION; then the 
     with_progress "downloading $project" "$RESULTS/github.log" \
         git clone -q "${CARREL_TEST_GITHUB:-https://github.com}/${project%@*}" "$checkout"
     git -C "$checkout" checkout -q "${project#*@}"
+    # rsconnect refuses to publish an app with an R package that names no repository.
+    [ ! -f "$checkout/DESCRIPTION" ] || echo 'Repository: CRAN' >>"$checkout/DESCRIPTION"
     with_progress "installing $project" "$RESULTS/github.log" env "PATH=$environment/bin:$PATH" "$@" "$checkout"
     rm -rf "$checkout"
     touch "$environment/.${project#*/}"

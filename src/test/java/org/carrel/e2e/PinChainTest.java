@@ -9,7 +9,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import org.carrel.base.json.Json;
@@ -78,6 +80,9 @@ class PinChainTest {
     @BeforeEach
     void start() throws Exception {
         // The repositories are empty, so the items use the packages that the scenario installed.
+        Files.createFile(
+                Files.createDirectories(directory.resolve("src/contrib")).resolve("PACKAGES"));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         cluster = new LocalCluster(
                 "127.0.254.",
                 3,
@@ -109,7 +114,7 @@ class PinChainTest {
         succeeded(first.command("published", "schedule", "training", "--every", "1"));
         awaitFirstRun();
         assertThat(first.raw("ada", session, "GET", "/", "")).contains("Forecast 16.");
-        assertThat(predictionOfNewProcess().at("/0/.pred").asDouble()).isEqualTo(1);
+        assertThat(predictionOfNewProcess()).hasToString("{\".pred\":[1]}");
     }
 
     @Test

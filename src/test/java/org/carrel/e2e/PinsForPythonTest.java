@@ -1,12 +1,10 @@
 package org.carrel.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.carrel.e2e.Rsconnect.succeeded;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.carrel.base.json.Json;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
@@ -17,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs(Needs.Thing.HAPROXY)
 class PinsForPythonTest {
     private static final String BOARD = """
-        import os, pandas, pathlib, pins
+        import os, pandas, pathlib, pins, requests
         board = pins.board_connect()
         cars = pandas.DataFrame({"speed": [4, 7, 8]})
         def versions(name):
@@ -85,10 +83,11 @@ class PinsForPythonTest {
         board.pin_write(cars, "ada/cars", type="csv", access_type="all")
         fails(read_without_key, "401")
         """);
-            String keyless = Json.text(Map.of("name", "keyless", "value", "on"));
-            assertThat(first.send("ada", "POST", "/api/v1/published/cars/options", keyless)
-                            .statusCode())
-                    .isEqualTo(200);
+            run(ada, """
+        requests.post(os.environ["CONNECT_SERVER"] + "/api/v1/published/cars/options",
+                      json={"name": "keyless", "value": "on"},
+                      headers={"Authorization": "Bearer " + os.environ["CONNECT_API_KEY"]}).raise_for_status()
+        """);
             run(ben, "assert read_without_key().equals(cars)");
             succeeded(computerOf(ada).run(PublishingClientsTest.client("pins-r", "Rscript"), "-e", """
         library(pins)

@@ -52,6 +52,11 @@ public record PublishedApp(
                 kept.stream().map(KeptVersion::activation).toList())));
     }
 
+    /// Returns the app with no more versions than a record has, so that it fits into a request to another node.
+    public PublishedApp withoutKept() {
+        return with(history.merged(VersionHistory.NONE));
+    }
+
     PublishedApp with(VersionHistory next) {
         return with(next, visitors);
     }

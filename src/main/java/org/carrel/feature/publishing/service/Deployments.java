@@ -73,7 +73,7 @@ public final class Deployments implements AutoCloseable {
                 new Deployment(id, app.history().nextSequence(), version.id(), by, at, activates, builder, outcome);
         Deployment deployment = version.release().isPresent()
                 ? factory.apply(Optional.empty(), outcome(Deployment.State.SUCCEEDED, ""))
-                : requestBuild(app, factory);
+                : requestBuild(app.withoutKept(), factory);
         // An old version of a pin may be stored only outside the app's record.
         VersionHistory added = new VersionHistory(List.of(version), List.of(deployment));
         parts.shared().change(app, known -> known.with(known.history().merged(added)));

@@ -41,6 +41,13 @@ class BundleArchiveTest {
     }
 
     @Test
+    void accepts_the_name_that_python_gives_to_the_top_level_directory() throws Exception {
+        Path archive =
+                written(new TarGz().header("/", TarConstants.LF_DIR, 0, "").file("manifest.json", "{}"));
+        assertThat(BundleArchive.check(archive, MAX_BYTES).manifest()).isPresent();
+    }
+
+    @Test
     void rejects_links_and_special_files_and_names_the_entry() throws Exception {
         assertThat(refusal(new TarGz().header("key", TarConstants.LF_SYMLINK, 0, "../key")))
                 .startsWith("\"key\" in the archive is a link");
