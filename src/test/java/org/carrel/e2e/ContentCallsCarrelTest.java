@@ -177,7 +177,7 @@ class ContentCallsCarrelTest {
                 .orElseThrow()
                 .get("id")
                 .asText();
-        assertThat(gateway.send("admin", "GET", "/api/v1/sessions/" + session + "/log", "")
+        assertThat(gateway.send("admin", "GET", "/api/v1/sessions/" + session + "/logs", "")
                         .body())
                 .contains("key: ***");
         ada.permit(model, "ben", "viewer");
