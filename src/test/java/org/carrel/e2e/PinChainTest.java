@@ -114,7 +114,7 @@ class PinChainTest {
         succeeded(first.command("published", "schedule", "training", "--every", "1"));
         awaitFirstRun();
         assertThat(first.raw("ada", session, "GET", "/", "")).contains("Forecast 16.");
-        assertThat(predictionOfNewProcess()).hasToString("{\".pred\":[1]}");
+        assertThat(predictionOfNewProcess().findValue(".pred")).hasToString("1");
     }
 
     @Test
