@@ -243,7 +243,7 @@ function appCard(app, title) {
     { key: app.id, "aria-labelledby": heading },
     h("div.app-top", {}, tile(app.title, app.logoUrl), h("div", {}, h(title, { id: heading }, app.title), usual(app))),
     h("p.app-text", {}, app.description, app.adminsEnter && ` ${t("home.admins")}`),
-    app.runFailedAt && h("p.obstacle", {}, t("app.run-failed")),
+    app.runFailedAt && h("p.obstacle", {}, t("home.run-failed")),
     !app.available && h("p.obstacle", {}, h("strong", {}, t("home.obstacle")), " ", ...(sentences()?.obstacle(app.obstacleMessage ?? app.obstacle, app.title) ?? [])),
     app.available &&
       h(

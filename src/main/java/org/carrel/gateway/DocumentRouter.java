@@ -30,7 +30,7 @@ record DocumentRouter(Documents documents, Destination.InSession place) {
         if (!allows(document, reader)) {
             if (!isSignedIn) return errorPage.apply(new ProxyFailure.Unauthenticated(identity));
             Message reason =
-                    document.admits(reader.principal()) ? Message.plain(RequestRouter.UNTRUSTED) : Document.NO_ACCESS;
+                    document.admits(reader.principal()) ? Message.plain(ProxyFailure.UNTRUSTED) : Document.NO_ACCESS;
             return errorPage.apply(new ProxyFailure.Refused(403, reason));
         }
         if (isSignedIn || request.isDocument())

@@ -35,9 +35,6 @@ final class RequestRouter {
 
     private static final String API_PREFIX = "/api/";
     private static final String HEALTH_PREFIX = "/health/";
-    static final String UNTRUSTED = "This app is blocked at this address. A user published the app, and here it"
-            + " could act in the portal on your behalf. Open the portal by its host"
-            + " name, or ask an administrator to mark the app as trusted.";
 
     private final EventLoopContext loop;
     private final GatewayContext parts;
@@ -174,7 +171,12 @@ final class RequestRouter {
         if (!(identity instanceof Known known))
             return errorPage(client, request, place, identity, new ProxyFailure.Unauthenticated(identity));
         if (!place.ownOrigin() && !mayShareOrigin(place.id(), known))
-            return errorPage(client, request, place, known, new ProxyFailure.Refused(403, Message.plain(UNTRUSTED)));
+            return errorPage(
+                    client,
+                    request,
+                    place,
+                    known,
+                    new ProxyFailure.Refused(403, Message.plain(ProxyFailure.UNTRUSTED)));
         return proxy(client, request, place, known, Optional.empty(), false);
     }
 

@@ -44,7 +44,7 @@ function allReports(reports) {
   const rows = reports.map((report) => {
     const [newest] = report.outputs;
     const actions = [openLink("a.button.quiet", report.url, report.title), subscribeButton("button.quiet", report)];
-    return row(report.guid, h("a", { href: `/reports/${report.guid}` }, report.title), "updated", [newest ? times.format(new Date(newest.at)) : "–", report.runFailedAt && [" ", h("span.chip.lost", {}, t("app.run-failed"))]], actions);
+    return row(report.guid, h("a", { href: `/reports/${report.guid}` }, report.title), "updated", [newest ? times.format(new Date(newest.at)) : "–", report.runFailedAt && [" ", h("span.chip.lost", {}, t("home.run-failed"))]], actions);
   });
   return [h("h1", { id: "listed" }, t("tab.reports")), table(["report", "updated"], rows, t("outputs.no-reports"))];
 }

@@ -34,7 +34,7 @@ function row({ guid, title, live, building, permissions, heldBack, changed, runF
     "tr",
     { key: guid },
     h("th.c-owner", { scope: "row" }, h("a", { href: `/published/${guid}` }, title)),
-    cell("live", live ? t("version.number", { number: live }) : "–", building && [" ", h("span.chip.starting", {}, t("version.state.building"))], runFailedAt && [" ", h("span.chip.lost", {}, t("app.run-failed"))]),
+    cell("live", live ? t("version.number", { number: live }) : "–", building && [" ", h("span.chip.starting", {}, t("version.state.building"))], runFailedAt && [" ", h("span.chip.lost", {}, t("home.run-failed"))]),
     cell("audience", audienceOf(permissions), heldBack && h("p.warning", {}, t("trust.waits"))),
     cell("owners", permissions.owners.join(", ")),
     cell("changed", ago(changed)),

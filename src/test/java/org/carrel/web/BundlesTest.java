@@ -6,6 +6,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -173,8 +175,9 @@ class BundlesTest {
     }
 
     @Test
-    void every_key_is_used() {
-        Set<String> used = new TreeSet<>();
+    void every_key_is_used() throws IOException {
+        Set<String> used =
+                findAll(LITERAL, Files.readString(Path.of("src/main/java/org/carrel/web/page/DownloadPage.java")));
         Set<String> starts = new TreeSet<>();
         for (String script : scripts()) {
             used.addAll(findAll(LITERAL, WebFiles.read(script)));

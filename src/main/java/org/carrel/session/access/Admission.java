@@ -68,6 +68,10 @@ public interface Admission {
     /// The reason why a request cannot be forwarded to its session: either the request was not admitted, or
     /// proxying failed. `Pages` then responds in place of the app.
     sealed interface ProxyFailure {
+        String UNTRUSTED = "This app is blocked at this address. A user published the app, and here it"
+                + " could act in the portal on your behalf. Open the portal by its host"
+                + " name, or ask an administrator to mark the app as trusted.";
+
         /// The request has no valid credential. Carrel then begins the handover that signs the user in to the
         /// session's host name.
         record Unauthenticated(Identity identity) implements ProxyFailure {}
