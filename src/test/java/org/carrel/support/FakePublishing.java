@@ -205,6 +205,11 @@ public class FakePublishing implements Publishing {
     }
 
     @Override
+    public boolean isListed(PublishedApp app, AppVersion version) {
+        return true;
+    }
+
+    @Override
     public void deletePinVersion(Actor asker, String which, int version) throws PublishRefusal {
         throw PublishRefusal.badRequest("the app is not a pin");
     }

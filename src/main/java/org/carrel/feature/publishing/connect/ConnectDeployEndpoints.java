@@ -24,6 +24,7 @@ record ConnectDeployEndpoints(Publishing publishing, ConnectPinAccess pins) {
     Answer.Whole bundles(ConnectCall call) throws PublishRefusal {
         PublishedApp app = pins.find(call);
         return ok(PythonPins.listedVersions(call, app).stream()
+                .filter(version -> publishing.isListed(app, version))
                 .filter(visibleTo(call, app))
                 .map(version -> ConnectResponses.bundle(app, version))
                 .toList());

@@ -68,7 +68,9 @@ public record ContentEnvironment(
         });
         // A mixed pair would send this key to another server, or another server's key to Carrel.
         if (all.containsKey(ContentKey.VARIABLE) || all.containsKey(ContentKey.SERVER_VARIABLE)) return all;
-        Optional<String> problem = rights.keyProblem(app).or(() -> ItemRights.versionProblem(app, version));
+        Optional<String> problem = rights.keyProblem(app)
+                .or(() -> rights.versionProblem(app, version))
+                .or(() -> rights.variableProblem(app, ofOwners));
         if (problem.isPresent()) log.accept("Note: CONNECT_API_KEY is not set, because " + problem.get());
         else {
             all.put(ContentKey.SERVER_VARIABLE, new SecretValue(awaitServer()));

@@ -25,6 +25,14 @@ public record AppRights(Rights owners, Right everybody, Rights viewers, Rights g
                 namesOf(owners, accounts), everybody.inForce(), namesOf(viewers, accounts), groups.inForce());
     }
 
+    public boolean hasFormerOwner(AccountNames accounts) {
+        Set<UserId> current = namesOf(owners, accounts);
+        return owners.members().keySet().stream()
+                .anyMatch(id -> accounts.nameOf(new AccountId(id))
+                        .filter(current::contains)
+                        .isEmpty());
+    }
+
     private static Set<UserId> namesOf(Rights rights, AccountNames accounts) {
         return rights.inForce().stream()
                 .flatMap(id -> accounts.nameOf(new AccountId(id)).stream())

@@ -36,6 +36,13 @@ public record DeletedVersions(List<Version> versions) {
                 Stream.concat(versions.stream(), other.versions.stream()).toList());
     }
 
+    /// Returns whether the version is in the list, or is so old that the list would have dropped it.
+    public boolean mayInclude(AppVersion version) {
+        return versions.stream().anyMatch(it -> it.id() == version.id())
+                || versions.size() == MAX_VERSIONS
+                        && version.number() < versions.getLast().number();
+    }
+
     /// Returns the app without the deleted versions. A version that another gateway made live meanwhile stays.
     public PublishedApp removeFrom(PublishedApp app) {
         VersionHistory history = app.history();

@@ -5,6 +5,7 @@ import static org.carrel.domain.Require.require;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -14,6 +15,9 @@ import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.replication.Rights;
 import org.carrel.domain.text.Message;
+import org.carrel.domain.user.AccountId;
+import org.carrel.domain.user.UserId;
+import org.carrel.feature.publishing.model.Approval;
 import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.OptionValues;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -85,6 +89,20 @@ public final class ItemOptions {
             throws PublishRefusal {
         if (added.isEmpty()) enforce(guid, it -> it.with(option, without(it.of(option), removed)));
         else update(guid, it -> it.with(option, with(without(it.of(option), removed), added)));
+    }
+
+    void approve(String guid, UserId owner, List<Approval.Subject> subjects) throws PublishRefusal {
+        AccountId account = apps.accounts().idOf(owner);
+        if (!subjects.isEmpty())
+            enforce(guid, it -> it.approved(subjects, account, records.map().now(), records.writer()));
+    }
+
+    /// Returns the user who approved the subject, if that user is still an owner.
+    Optional<UserId> approver(PublishedApp app, Approval.Subject subject) {
+        return values(app.guid())
+                .approver(subject)
+                .flatMap(apps.accounts()::nameOf)
+                .filter(app.owners()::contains);
     }
 
     private Rights with(Rights list, Set<String> added) {

@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.service;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -9,14 +10,16 @@ import java.util.stream.Stream;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.AppVersion;
-import org.carrel.feature.publishing.model.Deployment;
+import org.carrel.feature.publishing.model.Approval.Subject;
 import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Variables;
 
 /// Collects the facts from which `AccessPolicy` decides what an item's content key may do (ADR 114). A parameter
 /// `item` is the GUID of the key's item.
@@ -33,19 +36,52 @@ public record ItemRights(
                 + " visitor-key on");
     }
 
-    public static Optional<String> versionProblem(PublishedApp app, AppVersion version) {
+    public Optional<String> versionProblem(PublishedApp app, AppVersion version) {
         if (AccessPolicy.versionMayHaveKey(deployers(app, version).collect(Collectors.toSet()), app.owners()))
             return Optional.empty();
         return Optional.of("no current owner has deployed this version; check its code, and run: carrel published use "
                 + app.app() + " " + version.number());
     }
 
-    private static Stream<UserId> deployers(PublishedApp app, AppVersion version) {
+    /// Returns the current owners who uploaded the version, or who deployed it while they were owners.
+    private Stream<UserId> deployers(PublishedApp app, AppVersion version) {
         return Stream.concat(
-                Stream.of(version.by()),
-                app.history().deployments().stream()
-                        .filter(it -> it.version() == version.id())
-                        .map(Deployment::by));
+                Stream.of(version.by()).filter(app.authors()::contains),
+                Stream.of(true, false)
+                        .flatMap(activates -> options.approver(app, Subject.deployment(version, activates)).stream()));
+    }
+
+    /// A variable such as `R_PROFILE` can run code, so a former owner's variable must not be used with a key.
+    /// @param given the variables of the process. A job may have received them before they were last changed
+    public Optional<String> variableProblem(PublishedApp app, Map<String, SecretValue> given) {
+        if (!store.hasFormerOwner(app.guid())) return Optional.empty();
+        Variables variables = app.variables();
+        List<String> names = given.keySet().stream()
+                .filter(variables.byName()::containsKey)
+                .filter(name -> !variables.valueOf(name).equals(Optional.ofNullable(given.get(name)))
+                        || options.approver(app, Subject.variable(variables, name))
+                                .isEmpty())
+                .sorted()
+                .toList();
+        if (names.isEmpty()) return Optional.empty();
+        return Optional.of("a former owner may have set these variables; set them again or remove them: "
+                + String.join(", ", names));
+    }
+
+    void recordVariables(UserId owner, PublishedApp app, Set<String> changed) throws PublishRefusal {
+        options.approve(
+                app.guid(),
+                owner,
+                changed.stream()
+                        .filter(name -> app.variables().valueOf(name).isPresent())
+                        .map(name -> Subject.variable(app.variables(), name))
+                        .toList());
+    }
+
+    void recordDeployment(UserId user, PublishedApp app, AppVersion version, boolean activates) throws PublishRefusal {
+        boolean isUploader = version.by().equals(user) && app.authors().contains(user);
+        if (app.owners().contains(user) && !isUploader)
+            options.approve(app.guid(), user, List.of(Subject.deployment(version, activates)));
     }
 
     /// Returns why the key can read nothing at all. Only a gateway knows all users.
@@ -72,16 +108,14 @@ public record ItemRights(
 
     private boolean mayWrite(String item, PublishedApp other) {
         boolean isPin = other.isPin() || other.history().built().allMatch(AppVersion::isPin);
-        return AccessPolicy.itemMayWrite(
-                isPin, options.lists(other.guid(), Option.WRITERS, item), mayRead(item, other));
+        return AccessPolicy.itemMayWrite(isPin, isWriter(item, other), mayRead(item, other));
     }
 
-    /// Keeps a key from making live the code or the draft that somebody else has uploaded to the pin.
-    static boolean mayDeploy(UserId author, AppVersion version) {
-        return version.by().equals(author)
-                && (version.release().isPresent()
-                        ? version.isPin()
-                        : !version.requirements().runsCode());
+    /// An entry lapses with the owner who added it, unless all the item's owners may write the pin themselves.
+    private boolean isWriter(String item, PublishedApp pin) {
+        return options.lists(pin.guid(), Option.WRITERS, item)
+                && (options.approver(pin, Subject.writer(item)).isPresent()
+                        || pin.owners().containsAll(ownersOf(item)));
     }
 
     private Set<UserId> ownersOf(String item) {
@@ -111,6 +145,7 @@ public record ItemRights(
         AppRecord owned = SynchronousAppStore.save(() -> pin.withPermissions(
                 new Permissions(ownersOf(item), false, Set.of(), Set.of()), store.accounts(), store.writer()));
         options.add(pin.guid(), Option.WRITERS, item);
+        options.approve(pin.guid(), authorOf(item), List.of(Subject.writer(item)));
         return owned;
     }
 

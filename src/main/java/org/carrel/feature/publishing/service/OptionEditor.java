@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.carrel.domain.text.Message;
+import org.carrel.feature.publishing.model.Approval;
 import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.WebOrigin;
@@ -42,6 +43,11 @@ public record OptionEditor(Publishing publishing, PublishedAppStore apps, ItemOp
         Set<String> added = members(list, add);
         Set<String> removed = members(list, remove);
         options.change(app.guid(), list, added, removed);
+        if (list.equals(Option.WRITERS) && !added.isEmpty())
+            options.approve(
+                    app.guid(),
+                    actor.who().person(),
+                    added.stream().map(Approval.Subject::writer).toList());
         for (String member : removed) publishing.auditChange(actor, app, name, "removed " + nameOf(member));
         for (String member : added) publishing.auditChange(actor, app, name, "added " + nameOf(member));
     }

@@ -9,6 +9,7 @@ import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.DeletedVersions;
 import org.carrel.feature.publishing.model.KeptVersions;
 import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.PublishedApp;
@@ -19,12 +20,19 @@ public final class PinRetention {
     private static final RecordType<KeptVersions> TYPE = RecordType.of(
                     "kept-pin-versions", KeptVersions.class, KeptVersions::merged, PublishedAppStore.MAX_RECORDS)
             .readBy(NodeGroup.ALL_NODES);
+    private static final RecordType<DeletedVersions> RETIRED = RecordType.of(
+                    "retired-pin-versions",
+                    DeletedVersions.class,
+                    DeletedVersions::merged,
+                    PublishedAppStore.MAX_RECORDS)
+            .readBy(NodeGroup.ALL_NODES);
     /// The clients also read this file to search for pins and before they write.
     private static final String METADATA = "/data.txt";
 
     private final PublishedAppStore store;
     private final ItemOptions options;
     private final PerAppRecords<KeptVersions> newest;
+    private final PerAppRecords<DeletedVersions> retired;
     private final PinUses uses;
     private final NamedVersions named;
 
@@ -33,6 +41,8 @@ public final class PinRetention {
         this.store = store;
         this.options = options;
         newest = store.attach(records.map(TYPE), (app, kept) -> kept.applyTo(app));
+        retired = store.attach(records.map(RETIRED), (app, versions) -> versions.removeFrom(app));
+        // The uses come last, because they restore expired and retired versions.
         uses = new PinUses(store, records.map(PinUses.TYPE));
         named = new NamedVersions(archives);
     }
@@ -70,8 +80,19 @@ public final class PinRetention {
         }
     }
 
+    /// Deletes a version for an item. The version stays for as long as another item needs it.
+    void retire(PublishedApp pin, AppVersion version, String item) throws PublishRefusal, InterruptedException {
+        keepNamedVersions(pin);
+        retired.enforce(pin.guid(), _ -> DeletedVersions.of(version));
+        uses.release(pin, version, item::equals);
+    }
+
+    boolean isRetired(PublishedApp pin, AppVersion version) {
+        return retired.get(pin.guid()).filter(it -> it.mayInclude(version)).isPresent();
+    }
+
     void release(PublishedApp pin, AppVersion deleted) {
-        uses.release(pin, deleted);
+        uses.release(pin, deleted, _ -> true);
     }
 
     /// Call this method on every node after an app has changed.

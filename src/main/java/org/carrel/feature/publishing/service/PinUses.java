@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.carrel.cluster.store.NodeGroup;
 import org.carrel.cluster.store.RecordType;
@@ -61,9 +62,9 @@ final class PinUses {
         return of(pin.guid()).values().stream().map(PinUse::item).collect(Collectors.toSet());
     }
 
-    void release(PublishedApp pin, AppVersion version) {
+    void release(PublishedApp pin, AppVersion version, Predicate<String> forItem) {
         of(pin.guid()).forEach((key, use) -> {
-            if (use.needs(version)) set(key, use, Optional.empty());
+            if (use.needs(version) && forItem.test(use.item())) set(key, use, Optional.empty());
         });
         records.awaitReplication();
     }

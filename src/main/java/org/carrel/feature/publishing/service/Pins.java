@@ -54,13 +54,21 @@ public final class Pins {
                         retention.recordRead(item, caller.callingVersion().orElseThrow(), app, version, path));
     }
 
-    AppVersion deleteVersion(PublishedApp app, int id) throws PublishRefusal, InterruptedException {
+    boolean isListed(PublishedApp app, AppVersion version) {
+        return app.history().live().equals(Optional.of(version)) || !retention.isRetired(app, version);
+    }
+
+    AppVersion deleteVersion(Principal caller, PublishedApp app, int id) throws PublishRefusal, InterruptedException {
         AppVersion version =
                 app.history().version(id).orElseThrow(() -> new PublishRefusal(404, "app version not found"));
         if (!app.isPin() || app.history().live().equals(Optional.of(version)))
             throw PublishRefusal.badRequest("only versions of a pin that are not live can be deleted");
-        deleted.enforce(app.guid(), _ -> DeletedVersions.of(version));
-        retention.release(app, version);
+        if (caller.callingItem().isPresent())
+            retention.retire(app, version, caller.callingItem().get());
+        else {
+            deleted.enforce(app.guid(), _ -> DeletedVersions.of(version));
+            retention.release(app, version);
+        }
         return version;
     }
 }

@@ -197,6 +197,12 @@ public final class PublishedAppStore implements AlertSource {
                         app.owners().contains(user) || app.permissions().users().contains(user));
     }
 
+    boolean hasFormerOwner(String guid) {
+        return records.get(guid)
+                .filter(app -> app.rights().hasFormerOwner(names))
+                .isPresent();
+    }
+
     boolean isContested(AppId address) {
         return snapshot().contested().contains(address);
     }

@@ -267,6 +267,7 @@ public record PublishedApps(
         PublishedApp changed = shared.change(found, known -> known.withVariables(changes, now(), store().writer()));
         if (!changed.variables().equals(found.variables()))
             auditChange(actor, changed, "variables", String.join(" ", new TreeSet<>(changes.keySet())));
+        items.recordVariables(actor.who().person(), changed, changes.keySet());
         return changed;
     }
 
@@ -308,13 +309,19 @@ public record PublishedApps(
     }
 
     @Override
+    public boolean isListed(PublishedApp app, AppVersion version) {
+        return pins.isListed(app, version);
+    }
+
+    @Override
     public void deletePinVersion(Actor actor, String app, int version) throws PublishRefusal, InterruptedException {
         PublishedApp found = findWritable(actor, app);
         auditChange(
                 actor,
                 found,
                 "change",
-                "deleted version " + pins.deleteVersion(found, version).number());
+                "deleted version "
+                        + pins.deleteVersion(actor.who(), found, version).number());
     }
 
     @Override
@@ -421,12 +428,25 @@ public record PublishedApps(
                         "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT
                                 + " versions are kept"));
         UserId user = nameOf(actor.who());
-        if (actor.isItem() && !ItemRights.mayDeploy(user, wanted)) throw ItemRights.onlyPins();
+        if (actor.isItem()) requireOwnPin(actor, wanted);
+        else items.recordDeployment(user, found, wanted, activates);
         AppAddress address = AppAddress.of(catalog.ownsAddress(found) ? found.app() : freeAddress(found));
         found = shared.change(found, known -> known.withAddress(address, store().writer()));
         Deployment deployment = deployments.start(found, wanted, user, activates);
         audit(actor, Audit.EventType.PUBLISHED_DEPLOYED, found, activates ? "version" : "preview", wanted.number());
         return deployment;
+    }
+
+    /// Keeps a key from making live another user's draft, or anything that is not a pin.
+    private void requireOwnPin(Actor item, AppVersion version) throws PublishRefusal, InterruptedException {
+        if (!version.by().equals(nameOf(item.who()))) throw ItemRights.onlyPins();
+        if (version.isPin()) return;
+        if (version.release().isPresent()) throw ItemRights.onlyPins();
+        try {
+            inspect(item, archives.fetch(version.bundle()));
+        } catch (IOException _) {
+            throw new PublishRefusal(503, "could not read the uploaded version; write the pin again");
+        }
     }
 
     /// Finds a new address for a published app after an app in the settings file has taken its address.

@@ -123,6 +123,9 @@ public interface Publishing {
     /// Returns the pins whose audience includes the holder of a token, oldest first.
     List<PublishedApp> readablePins(Principal who);
 
+    /// Returns false for a version of a pin that a content key has deleted, but that another item still needs.
+    boolean isListed(PublishedApp app, AppVersion version);
+
     /// @param version the ID of a version that is not live
     void deletePinVersion(Actor actor, String app, int version) throws PublishRefusal, InterruptedException;
 

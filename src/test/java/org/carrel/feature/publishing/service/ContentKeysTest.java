@@ -32,6 +32,7 @@ import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.user.Principal;
+import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.content.ContentAccess;
 import org.carrel.feature.publishing.keys.ContentEnvironment;
@@ -135,6 +136,77 @@ class ContentKeysTest {
     }
 
     @Test
+    void a_variable_of_a_removed_owner_withholds_the_key_until_an_owner_sets_or_removes_it() throws Exception {
+        setOwners(ADA, BEN);
+        setVariable(ADA, "TOKEN");
+        setVariable(BEN, "R_PROFILE");
+        setVariable(BEN, "REGION");
+        assertThat(start("job", "R_PROFILE")).containsKey(ContentKey.VARIABLE);
+        setOwners(ADA);
+        deploy(ADA, report, CODE);
+        assertThat(start("job", "TOKEN", "REGION")).doesNotContainKey(ContentKey.VARIABLE);
+        setVariable(ADA, "REGION");
+        publishing.setVariables(ADA, report, Map.of("R_PROFILE", Optional.empty()));
+        assertThat(start("job", "TOKEN", "REGION")).containsKey(ContentKey.VARIABLE);
+        assertThat(start("queued-earlier", "R_PROFILE")).doesNotContainKey(ContentKey.VARIABLE);
+    }
+
+    @Test
+    void a_rollback_by_an_administrator_does_not_count_once_the_administrator_is_an_owner() throws Exception {
+        Principal admin = new Principal(EVA.who().person(), Set.of("admin"), Set.of(Scope.ADMIN));
+        publishing.deploy(new Publishing.Actor(admin, EVA.head()), report, OptionalInt.empty(), true);
+        setOwners(EVA);
+        assertThat(key("job")).isEmpty();
+    }
+
+    @Test
+    void a_removed_owner_of_a_pin_cannot_write_it_through_an_item() throws Exception {
+        String pin = publish(EVA, "cars", PIN);
+        share(pin, "publishers");
+        setOwnersOf(pin, EVA, ADA);
+        addWriter(ADA, pin);
+        deploy(item, pin, PIN);
+        setOwnersOf(pin, EVA);
+        assertRefused(() -> deploy(item, pin, PIN));
+        addWriter(EVA, pin);
+        deploy(item, pin, PIN);
+    }
+
+    @Test
+    void an_item_keeps_writing_its_pin_after_its_publisher_has_left_both() throws Exception {
+        setOwners(ADA, BEN);
+        deploy(BEN, report, CODE);
+        String pin = publish(item, "cars", PIN);
+        setOwnersOf(pin, BEN);
+        setOwners(BEN);
+        deploy(item, pin, PIN);
+    }
+
+    @Test
+    void a_version_that_a_key_deletes_stays_readable_while_another_item_needs_it() throws Exception {
+        String pin = publish(item, "cars", PIN);
+        String api = publish(ADA, "scores", CODE);
+        Principal reader = Principal.ofItem(api, live(api).id());
+        AppVersion first = live(pin);
+        node.pins.recordRead(reader, app(pin), first, "/model.rds");
+        deploy(item, pin, PIN);
+        publishing.deletePinVersion(item, pin, first.id());
+        assertThat(app(pin).history().built().filter(app(pin)::audienceMayRead)).contains(first);
+        assertThat(app(pin).history().versions())
+                .filteredOn(it -> publishing.isListed(app(pin), it))
+                .containsExactly(live(pin));
+        node.pins.recordRead(reader, app(pin), live(pin), "/model.rds");
+        assertThat(app(pin).history().versions()).containsExactly(live(pin));
+    }
+
+    @Test
+    void a_key_does_not_deploy_its_authors_upload_of_static_pages() throws Exception {
+        String pin = publish(item, "cars", PIN);
+        OptionalInt pages = upload(ADA, pin, Map.of("mode", "static"));
+        assertRefused(() -> publishing.deploy(item, pin, pages, true));
+    }
+
+    @Test
     void a_key_ends_with_its_job_its_owner_and_its_item() throws Exception {
         String ended = key("ended");
         String key = key("job");
@@ -194,7 +266,7 @@ class ContentKeysTest {
         String ofOwner = publish(ADA, "boats", PIN);
         assertRefused(() -> deploy(item, ofOwner, PIN));
         String pin = publish(EVA, "cars", PIN);
-        node.options.add(pin, Option.WRITERS, report);
+        addWriter(EVA, pin);
         assertRefused(() -> deploy(item, pin, PIN));
         share(pin, "publishers", "lab");
         deploy(item, pin, PIN);
@@ -282,7 +354,32 @@ class ContentKeysTest {
     }
 
     private PublishedApp app() {
-        return node.appStore.find(report).orElseThrow();
+        return app(report);
+    }
+
+    private PublishedApp app(String guid) {
+        return node.appStore.find(guid).orElseThrow();
+    }
+
+    private AppVersion live(String guid) {
+        return app(guid).history().live().orElseThrow();
+    }
+
+    private void setVariable(Publishing.Actor owner, String name) throws Exception {
+        publishing.setVariables(owner, report, Map.of(name, Optional.of(new SecretValue("own"))));
+    }
+
+    private void addWriter(Publishing.Actor owner, String pin) throws Exception {
+        new OptionEditor(publishing, node.appStore, node.options)
+                .changeList(owner, pin, "writers", List.of(report), List.of());
+    }
+
+    private void setOwnersOf(String pin, Publishing.Actor... owners) throws Exception {
+        Set<UserId> names = Stream.of(owners).map(it -> it.who().person()).collect(Collectors.toSet());
+        publishing.permit(
+                owners[0],
+                app(pin),
+                new Permissions(names, false, Set.of(), app(pin).permissions().groups()));
     }
 
     private void setGroups(Publishing.Actor user, String... groups) {
