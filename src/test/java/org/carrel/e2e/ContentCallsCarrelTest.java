@@ -216,12 +216,21 @@ class ContentCallsCarrelTest {
     private String deployScript() throws Exception {
         awaitCluster();
         ada = PublishClient.of(gateway, "ada");
+        // A node is up before the gateway has its report, and so before the gateway knows that it can build.
+        String probe = ada.create("probe");
+        Await.until(
+                "the agent builds", TIMEOUT, () -> ada.publish(probe, pin("")).succeeded());
         String guid = ada.create("tides");
         ada.setVariables(guid, Map.of("SHARED", shared.toString()));
-        return ada.deploy(
+        String task = ada.deploy(
                 guid,
                 ada.upload(guid, Map.of("manifest.json", PublishClient.manifest("python-script"), "main.py", SCRIPT)),
                 true);
+        Await.until("the script runs", TIMEOUT, () -> {
+            assertThat(ada.get("/v1/tasks/" + task).get("error").asText()).isEmpty();
+            return Files.size(shared) > 0;
+        });
+        return task;
     }
 
     private PublishClient borrowKey() throws Exception {
