@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /// them, because merging would restore them.
 /// @param versions newest first
 public record DeletedVersions(List<Version> versions) {
-    /// Much more than the number of versions that a pin keeps.
-    private static final int MAX_VERSIONS = 2 * KeptVersions.MAX_VERSIONS;
+    /// Much more than the number of versions that an app's record keeps. Nodes with 0.10.0 merge with this limit.
+    private static final int MAX_VERSIONS = 100;
 
     /// The fields of [AppVersion] that order and identify it.
     public record Version(int number, int id) {}

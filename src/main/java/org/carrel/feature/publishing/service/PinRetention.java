@@ -83,16 +83,26 @@ public final class PinRetention {
     /// Deletes a version for an item. The version stays for as long as another item needs it.
     void retire(PublishedApp pin, AppVersion version, String item) throws PublishRefusal, InterruptedException {
         keepNamedVersions(pin);
-        retired.enforce(pin.guid(), _ -> DeletedVersions.of(version));
+        DeletedVersions all = retired.enforce(pin.guid(), _ -> DeletedVersions.of(version));
         uses.release(pin, version, item::equals);
+        deleteCopies(pin, version, all);
     }
 
     boolean isRetired(PublishedApp pin, AppVersion version) {
         return retired.get(pin.guid()).filter(it -> it.mayInclude(version)).isPresent();
     }
 
-    void release(PublishedApp pin, AppVersion deleted) {
+    void release(PublishedApp pin, AppVersion deleted, DeletedVersions all) throws PublishRefusal {
         uses.release(pin, deleted, _ -> true);
+        deleteCopies(pin, deleted, all);
+    }
+
+    /// @param all may include deletions through gateways with 0.10.0, which do not know the copies
+    private void deleteCopies(PublishedApp pin, AppVersion deleted, DeletedVersions all) throws PublishRefusal {
+        if (newest.get(pin.guid()).isPresent())
+            newest.enforce(
+                    pin.guid(),
+                    known -> known.orElse(KeptVersions.NONE).without(all).without(DeletedVersions.of(deleted)));
     }
 
     /// Call this method on every node after an app has changed.

@@ -66,8 +66,8 @@ public final class Pins {
         if (caller.callingItem().isPresent())
             retention.retire(app, version, caller.callingItem().get());
         else {
-            deleted.enforce(app.guid(), _ -> DeletedVersions.of(version));
-            retention.release(app, version);
+            DeletedVersions all = deleted.enforce(app.guid(), _ -> DeletedVersions.of(version));
+            retention.release(app, version, all);
         }
         return version;
     }

@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.model.AppVersion;
+import org.carrel.feature.publishing.model.DeletedVersions;
 import org.carrel.feature.publishing.model.Deployment;
 import org.carrel.feature.publishing.model.KeptVersions;
 import org.carrel.feature.publishing.model.Option;
@@ -101,9 +102,10 @@ class PinRetentionTest {
                 KeptVersions.NONE,
                 KeptVersions::merged,
                 (known, _, random) -> known.keeping(
-                        random.nextInt(2, 6),
-                        new VersionHistory(
-                                List.of(history.versions().get(random.nextInt(12))), history.deployments())));
+                                random.nextInt(2, 6),
+                                new VersionHistory(
+                                        List.of(history.versions().get(random.nextInt(12))), history.deployments()))
+                        .without(DeletedVersions.of(history.versions().get(random.nextInt(12)))));
 
         keep(2);
         write(1);
@@ -111,6 +113,18 @@ class PinRetentionTest {
         keep(5);
         write(1);
         awaitReadable(14, 13, 12);
+    }
+
+    @Test
+    void a_deleted_version_does_not_return_after_many_other_deletions() throws Exception {
+        keep(5);
+        write(3);
+        publishing().deletePinVersion(ADA, pin, first.id());
+        for (int i = 0; i < 100; i++) {
+            AppVersion draft = publishing().upload(ADA, pin, PublishingFixture.bundle("draft"));
+            publishing().deletePinVersion(ADA, pin, draft.id());
+        }
+        assertThat(readable()).containsExactly(4, 3, 2);
     }
 
     private void keep(int count) throws Exception {
