@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
+import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
@@ -409,7 +410,19 @@ public record PublishedApps(
                 .orElseThrow(() -> PublishRefusal.badRequest(Message.of(
                         "publish.no-manifest", "the bundle has no manifest.json in its top-level directory")));
         if (actor.isItem() && !toolchain.isPin(manifest)) throw ItemRights.onlyPins();
+        requireSandboxedPins(actor);
         return toolchain.inspect(manifest);
+    }
+
+    /// Old gateways show a pin in a session, where the scripts that an item wrote would run on the portal's origin.
+    private void requireSandboxedPins(Actor actor) throws PublishRefusal {
+        if (actor.isItem()
+                && policy.pathMode()
+                && Gateways.includeOlderVersion(shared.others().view()))
+            throw new PublishRefusal(
+                    403,
+                    "in path mode, the key of published content cannot write pins while a gateway runs"
+                            + " Carrel 0.10.0 or earlier; ask an administrator to upgrade all gateways");
     }
 
     @Override
@@ -428,6 +441,7 @@ public record PublishedApps(
                         "this version of the app does not exist; only the newest " + VersionHistory.VERSIONS_KEPT
                                 + " versions are kept"));
         UserId user = nameOf(actor.who());
+        requireSandboxedPins(actor);
         if (actor.isItem()) requireOwnPin(actor, wanted);
         else items.recordDeployment(user, found, wanted, activates);
         AppAddress address = AppAddress.of(catalog.ownsAddress(found) ? found.app() : freeAddress(found));

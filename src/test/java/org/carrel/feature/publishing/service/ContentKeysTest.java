@@ -52,6 +52,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests who gets a content key, what the key may do, and when it ends.
 class ContentKeysTest {
@@ -294,6 +296,25 @@ class ContentKeysTest {
         assertRefused(() -> publishing.delete(item, pin));
         deploy(ADA, pin, CODE);
         assertRefused(() -> deploy(item, pin, PIN));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_key_writes_no_pin_that_an_old_gateway_would_show_on_the_portals_origin(
+            boolean pathMode, @TempDir Path directory) throws Exception {
+        lab.close();
+        lab = new PublishingFixture(directory, 2, pathMode);
+        publishing = lab.node(1).publishing;
+        setGroups(ADA, "publishers");
+        item = new Publishing.Actor(Principal.ofItem(publish(ADA, "tides", CODE)), ADA.head());
+        String pin = publish(item, "cars", PIN);
+        OptionalInt uploaded = upload(item, pin, PIN);
+        lab.node(2).isOld = true;
+        if (pathMode) {
+            assertRefused(() -> upload(item, pin, PIN));
+            assertRefused(() -> publishing.deploy(item, pin, uploaded, true));
+        }
+        deploy(pathMode ? ADA : item, pin, PIN);
     }
 
     @Test

@@ -197,6 +197,7 @@ final class PublishingFixture implements AutoCloseable {
         volatile boolean isUnreachable;
 
         volatile boolean hasEngine;
+        volatile boolean isOld;
         volatile Optional<String> objection = Optional.empty();
         private final Deployments deployments;
         private final Loop changes;
@@ -343,6 +344,7 @@ final class PublishingFixture implements AutoCloseable {
         }
 
         private OtherNode asOtherNode() {
+            if (isOld) return TestMembers.withVersion(number, "0.10.0");
             if (hasEngine) return TestMembers.withEngine(number);
             return TestMembers.node(
                     number, isUnreachable ? OtherNode.State.UNREACHABLE : OtherNode.State.UP, 1, Metadata.NONE);
