@@ -139,7 +139,7 @@ record LocalRenderer(
             return Optional.of(
                     ClientManifest.read(files.manifest(version.bundle())).hiddenInput());
         } catch (IOException lost) {
-            // Early versions kept a bundle on one node only. The page must survive the loss of that node.
+            // Early versions kept a bundle on one node only.
             log.warn("could not check a notebook for hidden code bundle_id={}", version.id());
             return Optional.empty();
         }

@@ -35,9 +35,12 @@ final class NotebookPage {
             throws PublishRefusal, IOException, InterruptedException {
         Path marker = page.resolveSibling(".checked-" + version);
         if (Files.exists(marker)) return false;
-        Optional<HiddenInput> hidden = lookup.find();
-        if (hidden.isEmpty()) return false;
-        boolean isChanged = removeInput(page, hidden.get());
+        HiddenInput hidden = lookup.find()
+                .orElseThrow(() -> new PublishRefusal(
+                        503,
+                        "could not check the notebook for hidden code, because no reachable server has its bundle;"
+                                + " start the server that has it, or deploy the notebook again"));
+        boolean isChanged = removeInput(page, hidden);
         try {
             // After a power failure, the marker must not exist beside the uncorrected page.
             AtomicFile.sync(page.resolveSibling("."));

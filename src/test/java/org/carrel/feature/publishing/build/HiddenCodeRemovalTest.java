@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,8 @@ class HiddenCodeRemovalTest {
     @Test
     void checks_a_page_once_for_each_version_whose_choice_is_known(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("report.html"), page(INPUT, INPUT));
-        NotebookPage.removeInputOnce(file, 1, Optional::empty);
+        assertThatThrownBy(() -> NotebookPage.removeInputOnce(file, 1, Optional::empty))
+                .hasMessageContaining("deploy the notebook again");
         NotebookPage.removeInputOnce(file, 1, () -> Optional.of(HiddenInput.TAGGED));
         NotebookPage.removeInputOnce(file, 1, () -> Optional.of(HiddenInput.ALL));
         assertThat(file).hasContent(page("", INPUT));
