@@ -43,7 +43,7 @@ final class FileExchange implements Exchange {
     }
 
     private void startLookup() {
-        if (parts.fileLookups.tryAcquire()) {
+        if (parts.fileLookups.tryAcquire(request.target.tree().item())) {
             Thread.ofVirtual().name("file-lookup").start(this::lookUp);
             return;
         }
@@ -61,7 +61,7 @@ final class FileExchange implements Exchange {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } finally {
-            parts.fileLookups.release();
+            parts.fileLookups.release(request.target.tree().item());
             client.loop().run(next);
         }
     }

@@ -17,6 +17,7 @@ import org.carrel.cluster.view.Views;
 import org.carrel.domain.machine.AddressRange;
 import org.carrel.domain.route.Addresses;
 import org.carrel.gateway.files.FileCache;
+import org.carrel.gateway.files.LookupPermits;
 import org.carrel.gateway.tls.ListenerTls;
 import org.carrel.peer.transport.FrontTunnels;
 import org.carrel.peer.transport.PeerWebSocketEndpoint;
@@ -46,7 +47,7 @@ final class GatewayContext {
     final Semaphore eventSlots;
 
     /// Files that are not cached have their own limit, so that readers cannot block the portal.
-    final Semaphore fileLookups;
+    final LookupPermits fileLookups;
     /// The permits for HTTP/2 streams beyond the first stream of each connection.
     final ConnectionPermits streamPermits;
     private final ConnectionPermits connections;
@@ -87,7 +88,7 @@ final class GatewayContext {
         this.pages = pages;
         this.metrics = metrics;
         this.pageSlots = new Semaphore(limits.counts().concurrentPages());
-        this.fileLookups = new Semaphore(limits.counts().concurrentPages());
+        this.fileLookups = new LookupPermits(limits.counts().concurrentPages());
         this.eventSlots = new Semaphore(limits.counts().eventStreams());
         this.streamPermits = new ConnectionPermits(limits.counts(), this::isTrusted);
         this.connections = new ConnectionPermits(limits.counts(), this::isTrusted);

@@ -43,12 +43,16 @@ class FileServerTest {
 
     @BeforeEach
     void open() throws IOException {
+        open(1);
+    }
+
+    private void open(int concurrentPages) throws IOException {
         tree = new DirectoryTree(directory, "");
-        GatewayLimits onePage = new GatewayLimits(
+        GatewayLimits limits = new GatewayLimits(
                 GatewayLimits.Sizes.DEFAULT,
-                new GatewayLimits.Counts(9, 9, 999, 1, 1, 1, 1),
+                new GatewayLimits.Counts(9, 9, 999, concurrentPages, 1, 1, 1),
                 GatewayLimits.Timeouts.DEFAULT);
-        gateway = new GatewayFixture(GatewayFixture.settings(onePage))
+        gateway = new GatewayFixture(GatewayFixture.settings(limits))
                 .withPortal(request -> request.head().path().equals("/portal")
                         ? Answer.empty(204)
                         : new Answer.File(tree, request.head().path(), use, () -> isAllowed));
@@ -194,6 +198,38 @@ class FileServerTest {
     }
 
     @Test
+    void an_item_whose_files_are_missing_leaves_lookups_for_other_items() throws Exception {
+        close();
+        open(2);
+        RemoteTree remote = new RemoteTree("one");
+        tree = remote;
+        client.send(request("GET", "/"));
+        remote.awaitRequest();
+        RemoteTree ofSameItem = new RemoteTree("two");
+        ofSameItem.results.add(List.of(version("two")));
+        try (RawClient second = gateway.client();
+                RawClient third = gateway.client()) {
+            tree = ofSameItem;
+            assertThat(second.exchange(request("GET", "/")).status()).isEqualTo(503);
+            tree = version("other");
+            assertThat(third.exchange(request("GET", "/")).body()).isEqualTo("other");
+        }
+        remote.results.add(List.of(version("one")));
+        assertThat(client.reply().body()).isEqualTo("one");
+        tree = ofSameItem;
+        assertThat(get("/").body()).isEqualTo("two");
+    }
+
+    @Test
+    void a_file_that_was_requested_with_a_key_may_not_be_stored() throws Exception {
+        tree = version("one");
+        String tag = get("/").header("ETag").orElseThrow();
+        use = Use.WITH_KEY;
+        assertThat(get("/").header("Cache-Control")).contains("no-store");
+        assertThat(get("/", "If-None-Match: " + tag).head()).contains("HTTP/1.1 304", "no-store");
+    }
+
+    @Test
     void a_reader_who_loses_access_while_waiting_gets_no_file() throws Exception {
         RemoteTree remote = new RemoteTree("remote");
         tree = remote;
@@ -225,6 +261,11 @@ class FileServerTest {
             implements ServedTree {
         RemoteTree(String id) {
             this(id, new Semaphore(0), new LinkedBlockingQueue<>());
+        }
+
+        @Override
+        public String item() {
+            return "remote";
         }
 
         @Override

@@ -5,6 +5,9 @@ import java.nio.file.Path;
 
 /// A directory of files that never change, which this node may still have to download.
 public interface ServedTree {
+    /// Identifies the published item, whose trees share a limit on lookups. This method never blocks.
+    String item();
+
     /// Returns a name for the content that is the same on all nodes. This method never blocks.
     String id();
 

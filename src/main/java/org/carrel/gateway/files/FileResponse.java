@@ -22,7 +22,7 @@ public sealed interface FileResponse {
         if (link.isPresent()) return new Reply(link.get().with("Cache-Control", "no-store"));
         if (request.requiresOtherVersion(file.tag))
             return new Reply(FileErrors.error(request, 412, "the file has changed; download the whole file again"));
-        List<Header> headers = cacheHeaders(file);
+        List<Header> headers = cacheHeaders(request, file);
         addTypeAndName(headers, request, file);
         if (request.hasVersion(file.tag)) return new Reply(new Answer.Whole(304, headers, new byte[0]));
         headers.addAll(request.target.headers());
@@ -57,9 +57,10 @@ public sealed interface FileResponse {
 
     /// Clients must ask each time, because the version and the audience can change. The tag of a compressed file is
     /// weak, so that no client continues that file with a range of the plain file.
-    private static List<Header> cacheHeaders(ServedFile file) {
+    private static List<Header> cacheHeaders(FileRequest request, ServedFile file) {
         List<Header> headers = new ArrayList<>(16);
-        headers.add(new Header("Cache-Control", "private, no-cache"));
+        boolean hasKey = request.target.use() == Answer.File.Use.WITH_KEY;
+        headers.add(new Header("Cache-Control", hasKey ? "no-store" : "private, no-cache"));
         headers.add(new Header("ETag", file.isGzip ? "W/" + file.tag : file.tag));
         headers.add(new Header("Vary", "Accept-Encoding"));
         if (file.content.isEmpty()) headers.add(new Header("X-Accel-Buffering", "no"));

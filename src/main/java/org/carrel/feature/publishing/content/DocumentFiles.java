@@ -20,8 +20,13 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
     public ServedTree current(PublishedApp app, AppVersion version) {
         return new ServedTree() {
             @Override
+            public String item() {
+                return app.guid();
+            }
+
+            @Override
             public String id() {
-                return outputs.newest(app, version).value();
+                return idOf(version, outputs.newest(app, version));
             }
 
             @Override
@@ -32,11 +37,16 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
     }
 
     /// Returns the files of one run, without blocking.
-    public ServedTree of(Output output) {
+    public ServedTree of(PublishedApp app, Output output) {
         return new ServedTree() {
             @Override
+            public String item() {
+                return app.guid();
+            }
+
+            @Override
             public String id() {
-                return output.files().value();
+                return idOf(output.version(), output.files());
             }
 
             @Override
@@ -44,6 +54,11 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
                 return unpack(output.version(), output.files());
             }
         };
+    }
+
+    /// Two versions of a notebook can have the same archive, although only one of them hides its code.
+    private static String idOf(AppVersion version, Digest files) {
+        return version.requirements().rendersNotebook() ? files.value() + "-" + version.id() : files.value();
     }
 
     private ServedTree.Local unpack(AppVersion version, Digest files) throws IOException, InterruptedException {
@@ -54,6 +69,6 @@ public record DocumentFiles(ReleaseInstaller installer, OutputFiles outputs) imp
         Release built = version.release().orElseThrow();
         String startPage =
                 files.equals(built.files()) ? built.runtime().getOrDefault("entry", "") : outputs.startPage(directory);
-        return new ServedTree.Local(files.value(), directory, startPage);
+        return new ServedTree.Local(idOf(version, files), directory, startPage);
     }
 }

@@ -84,7 +84,7 @@ record PublishedDocument(
     @Override
     public ServedTree files() {
         return output.isPresent()
-                ? parts.files().of(output.get())
+                ? parts.files().of(item.app(), output.get())
                 : parts.files().current(item.app(), source);
     }
 

@@ -159,6 +159,27 @@ class RunOutputsTest {
     }
 
     @Test
+    void versions_of_a_notebook_share_no_cached_page_because_only_one_may_hide_its_code() throws Exception {
+        lab.mode = "jupyter-static";
+        DocumentFiles files = new DocumentFiles(gateway.service.installer(), outputs);
+        deploy(upload("two"));
+        var first = files.current(app(), live()).open();
+        AppVersion it = live();
+        AppVersion next = new AppVersion(
+                it.id() + 1,
+                it.number() + 1,
+                it.by(),
+                it.at(),
+                it.bundle(),
+                it.bytes(),
+                it.requirements(),
+                it.release());
+        var second = files.current(app(), next);
+        assertThat(second.open().directory()).isEqualTo(first.directory());
+        assertThat(second.id()).isEqualTo(second.open().id()).isNotEqualTo(first.id());
+    }
+
+    @Test
     void a_run_and_its_result_survive_restarts_and_the_run_starts_once() throws Exception {
         start("a");
         await(() -> renderer.starts.get() == 1);
