@@ -24,17 +24,16 @@ record ScheduleRecord(Latest<Setting> setting) implements Edited {
     static final ScheduleRecord NONE =
             new ScheduleRecord(Latest.initial(new Setting(Optional.empty(), Instant.EPOCH, Optional.empty())));
 
-    static final RecordType<ScheduleRecord> TYPE = type("published-schedules");
-    static final RecordType<ScheduleRecord> PARAMETERIZED_TYPE = type("parameterized-schedules");
+    static final RecordType<ScheduleRecord> TYPE = RecordType.of(
+                    "published-schedules", ScheduleRecord.class, ScheduleRecord::merged, MAX_RECORDS)
+            .readBy(NodeGroup.ALL_NODES);
+    static final RecordType<ScheduleRecord> PARAMETERIZED_TYPE = RecordType.of(
+                    "parameterized-schedules", ScheduleRecord.class, ScheduleRecord::merged, MAX_RECORDS)
+            .readBy(NodeGroup.ALL_NODES);
 
     /// @param recurrence empty if the schedule was removed
     /// @param since when the schedule was saved. Earlier times are never due
     record Setting(Optional<Recurrence> recurrence, Instant since, Optional<RunParameters> parameters) {}
-
-    private static RecordType<ScheduleRecord> type(String name) {
-        return RecordType.of(name, ScheduleRecord.class, ScheduleRecord::merged, MAX_RECORDS)
-                .readBy(NodeGroup.ALL_NODES);
-    }
 
     /// Returns the later change. Of two forms of the same change, returns this one.
     ScheduleRecord merged(ScheduleRecord other) {
