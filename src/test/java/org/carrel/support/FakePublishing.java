@@ -2,6 +2,7 @@ package org.carrel.support;
 
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,7 @@ public class FakePublishing implements Publishing {
     public PublishedApp app = record.view(ACCOUNTS);
     public boolean refusesAdministrators;
     public boolean deleted;
+    public final List<String> approvedParameters = new ArrayList<>();
 
     private final String mode;
 
@@ -106,6 +108,11 @@ public class FakePublishing implements Publishing {
         if (refusesAdministrators && !app.owners().contains(actor.who().user()))
             throw new PublishRefusal(403, "only owners can do this");
         return find(actor.who(), name);
+    }
+
+    @Override
+    public void approveParameters(Actor actor, PublishedApp app, String json, boolean ofSchedule) {
+        approvedParameters.add((ofSchedule ? "schedule " : "run ") + json);
     }
 
     @Override

@@ -45,17 +45,23 @@ public record ContentEnvironment(
     public Map<String, SecretValue> of(Session session, Published app) throws IOException, InterruptedException {
         Optional<AppVersion> version = catalog.versionThatRunsCode(session.key(), app);
         if (version.isEmpty()) return app.secrets();
-        return addTo(app.secrets(), session.id().value(), app.guid(), version.get(), _ -> {});
+        return addTo(app.secrets(), session.id().value(), app.guid(), version.get(), Optional.empty(), _ -> {});
     }
 
     @Override
-    public BuildContext start(String job, String guid, AppVersion version, BuildContext context)
+    public BuildContext start(
+            String job, String guid, AppVersion version, Optional<String> parameters, BuildContext context)
             throws IOException, InterruptedException {
-        return context.withSecrets(addTo(context.secrets(), job, guid, version, context.log()::info));
+        return context.withSecrets(addTo(context.secrets(), job, guid, version, parameters, context.log()::info));
     }
 
     private Map<String, SecretValue> addTo(
-            Map<String, SecretValue> ofOwners, String process, String guid, AppVersion version, Consumer<String> log)
+            Map<String, SecretValue> ofOwners,
+            String process,
+            String guid,
+            AppVersion version,
+            Optional<String> parameters,
+            Consumer<String> log)
             throws IOException, InterruptedException {
         PublishedApp app = store.find(guid).orElse(null);
         if (app == null || !version.release().map(Release::callsCarrel).orElse(true)) return ofOwners;
@@ -70,7 +76,8 @@ public record ContentEnvironment(
         if (all.containsKey(ContentKey.VARIABLE) || all.containsKey(ContentKey.SERVER_VARIABLE)) return all;
         Optional<String> problem = rights.keyProblem(app)
                 .or(() -> rights.versionProblem(app, version))
-                .or(() -> rights.variableProblem(app, ofOwners));
+                .or(() -> rights.variableProblem(app, ofOwners))
+                .or(() -> parameters.flatMap(json -> rights.parameterProblem(app, json)));
         if (problem.isPresent()) log.accept("Note: CONNECT_API_KEY is not set, because " + problem.get());
         else {
             all.put(ContentKey.SERVER_VARIABLE, new SecretValue(awaitServer()));

@@ -1,5 +1,6 @@
 package org.carrel.feature.publishing.model;
 
+import org.carrel.domain.Digest;
 import org.carrel.domain.user.AccountId;
 
 /// Records which owner last made a choice that affects a content key. The choice counts only while that account is an
@@ -14,6 +15,11 @@ public record Approval(AccountId owner, String revision) {
 
         public static Subject variable(Variables variables, String name) {
             return new Subject("$" + name, variables.revisions().getOrDefault(name, ""));
+        }
+
+        /// A manual run has its own approval, so that it does not replace the schedule's.
+        public static Subject parameters(Digest values, boolean ofSchedule) {
+            return new Subject(ofSchedule ? "schedule parameters" : "run parameters", values.value());
         }
 
         public static Subject writer(String item) {

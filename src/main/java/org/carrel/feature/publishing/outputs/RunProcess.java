@@ -171,7 +171,8 @@ final class RunProcess {
 
     private void launch() throws PublishRefusal, IOException, InterruptedException {
         refreshVariables();
-        context = parts.environment().start(job, pending.guid(), pending.version(), context);
+        Optional<String> parameters = pending.environment().map(it -> it.get(RunParameters.VARIABLE));
+        context = parts.environment().start(job, pending.guid(), pending.version(), parameters, context);
         phase = RunExecutor.Phase.RUNNING;
         Launch launch = new Launch(
                 SessionId.of(RandomBytes.next(10)),

@@ -107,6 +107,7 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
                             "parameters.older-gateway",
                             "a gateway is too old for a schedule with parameters; ask an administrator to upgrade it"));
         schedules.set(app, recurrence, parameters);
+        approve(call, app, spec.parameters(), true);
         publishing.auditChange(
                 caller(call),
                 app,
@@ -128,6 +129,13 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
         } catch (IllegalArgumentException invalid) {
             throw call.refuse(400, Message.from(invalid));
         }
+    }
+
+    /// A request that omits the parameters keeps them without approving them.
+    private void approve(ApiCall call, PublishedApp app, @Nullable Map<String, Object> requested, boolean ofSchedule)
+            throws PublishRefusal {
+        if (requested != null && !requested.isEmpty())
+            publishing.approveParameters(caller(call), app, new RunParameters(requested).json(), ofSchedule);
     }
 
     /// The values are left out because they may be personal data.
@@ -161,10 +169,11 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
 
     private Answer startCustom(ApiCall call) throws PublishRefusal, IOException {
         PublishedApp app = findChangeable(call);
-        return run(
-                call,
-                app,
-                parameters(call, app, call.body(CustomRunRequest.class).parameters()));
+        Map<String, Object> requested = call.body(CustomRunRequest.class).parameters();
+        RunParameters parameters = parameters(call, app, requested);
+        // The approval must precede the run, but a refused request must not replace the approval of a queued run.
+        if (schedules.runs().of(app.guid()).active().isEmpty()) approve(call, app, requested, false);
+        return run(call, app, parameters);
     }
 
     private Answer run(ApiCall call, PublishedApp app, RunParameters parameters) throws PublishRefusal {

@@ -179,7 +179,8 @@ public final class BuildRunner implements AutoCloseable {
     private Release buildWithKey(String job, PublishedApp app, AppVersion version, BuildContext context)
             throws PublishRefusal, IOException, InterruptedException {
         try {
-            return parts.toolchain().build(parts.environment().start(job, app.guid(), version, context));
+            return parts.toolchain()
+                    .build(parts.environment().start(job, app.guid(), version, Optional.empty(), context));
         } finally {
             parts.environment().end(job);
         }

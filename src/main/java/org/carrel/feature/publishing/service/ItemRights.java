@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.carrel.base.archive.ArchiveStore;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.app.Audience;
@@ -76,6 +77,21 @@ public record ItemRights(
                         .filter(name -> app.variables().valueOf(name).isPresent())
                         .map(name -> Subject.variable(app.variables(), name))
                         .toList());
+    }
+
+    /// A parameter can direct what a run does with its key, for example by naming the pin to print.
+    public Optional<String> parameterProblem(PublishedApp app, String json) {
+        boolean isApproved = Stream.of(true, false)
+                .map(ofSchedule -> Subject.parameters(ArchiveStore.digest(json), ofSchedule))
+                .anyMatch(subject -> options.approver(app, subject).isPresent());
+        if (isApproved || !store.hasFormerOwner(app.guid())) return Optional.empty();
+        return Optional.of("a former owner may have chosen this run's parameters; an owner must check them on the"
+                + " item's page, and save the schedule again or start a run with parameters");
+    }
+
+    void recordParameters(UserId user, PublishedApp app, String json, boolean ofSchedule) throws PublishRefusal {
+        if (app.owners().contains(user))
+            options.approve(app.guid(), user, List.of(Subject.parameters(ArchiveStore.digest(json), ofSchedule)));
     }
 
     void recordDeployment(UserId user, PublishedApp app, AppVersion version, boolean activates) throws PublishRefusal {

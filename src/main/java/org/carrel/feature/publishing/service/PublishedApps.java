@@ -262,6 +262,12 @@ public record PublishedApps(
     }
 
     @Override
+    public void approveParameters(Actor actor, PublishedApp app, String json, boolean ofSchedule)
+            throws PublishRefusal {
+        items.recordParameters(actor.who().person(), app, json, ofSchedule);
+    }
+
+    @Override
     public PublishedApp setVariables(Actor actor, String app, Map<String, Optional<SecretValue>> changes)
             throws PublishRefusal, InterruptedException {
         PublishedApp found = findOwned(actor, app);

@@ -66,6 +66,9 @@ public interface Publishing {
     /// reveal the app's secrets, such as a change to its code or variables.
     PublishedApp findOwned(Actor actor, String name) throws PublishRefusal;
 
+    /// Records who chose the parameters of the schedule or of a manual run, if the actor is an owner (ADR 114).
+    void approveParameters(Actor actor, PublishedApp app, String json, boolean ofSchedule) throws PublishRefusal;
+
     /// Repeats the decision of [#find] for an open request.
     default boolean maySee(Principal who, String guid) {
         return managed(who).stream().anyMatch(app -> app.guid().equals(guid));

@@ -146,6 +146,18 @@ class ScheduleResourcesTest {
     }
 
     @Test
+    void only_an_accepted_request_with_parameters_approves_them() throws Exception {
+        post("/schedule", daily("{'z':1.50,'a':1e3}"));
+        post("/schedule", ScheduleFixture.DAILY);
+        post("/runs", "{}");
+        post("/custom-runs", "{'parameters':{'refused':1}}");
+        fixture.schedules.finishRun();
+        post("/custom-runs", "{'parameters':{'b':2}}");
+        assertThat(fixture.schedules.publishing.approvedParameters)
+                .containsExactly("schedule " + fixture.schedules.parameters.getFirst(), "run {\"b\":2}");
+    }
+
+    @Test
     void invalid_parameters_are_refused() throws Exception {
         for (String parameters : List.of(
                 "{'a b':1}",

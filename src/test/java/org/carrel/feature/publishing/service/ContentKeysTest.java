@@ -68,6 +68,7 @@ class ContentKeysTest {
     private Publishing publishing;
     private ReplicatedMap<IssuedKey> records;
     private ContentEnvironment environment;
+    private Optional<String> parameters = Optional.empty();
     private String report;
     private Publishing.Actor item;
 
@@ -151,6 +152,27 @@ class ContentKeysTest {
         publishing.setVariables(ADA, report, Map.of("R_PROFILE", Optional.empty()));
         assertThat(start("job", "TOKEN", "REGION")).containsKey(ContentKey.VARIABLE);
         assertThat(start("queued-earlier", "R_PROFILE")).doesNotContainKey(ContentKey.VARIABLE);
+    }
+
+    @Test
+    void the_parameters_of_a_removed_owner_withhold_the_key_until_an_owner_chooses_them() throws Exception {
+        String scheduled = "{\"pin\":\"salaries\"}";
+        String manual = "{\"pin\":\"cars\"}";
+        parameters = Optional.of(scheduled);
+        setOwners(ADA, BEN);
+        publishing.approveParameters(BEN, app(), scheduled, true);
+        assertThat(key("shared")).isNotEmpty();
+        setOwners(ADA);
+        assertThat(key("removed")).isEmpty();
+        publishing.approveParameters(EVA, app(), scheduled, true);
+        setOwners(ADA, EVA);
+        assertThat(key("repeated-before-owning")).isEmpty();
+        publishing.approveParameters(ADA, app(), manual, false);
+        assertThat(key("other-values")).isEmpty();
+        publishing.approveParameters(ADA, app(), scheduled, true);
+        assertThat(key("saved-again")).isNotEmpty();
+        parameters = Optional.of(manual);
+        assertThat(key("manual")).isNotEmpty();
     }
 
     @Test
@@ -370,7 +392,7 @@ class ContentKeysTest {
         Map<String, SecretValue> own =
                 Stream.of(ownVariables).collect(Collectors.toMap(it -> it, _ -> new SecretValue("own")));
         var context = new BuildContext(version.bundle(), own, Instant.MAX, node.files, new BuildLog(List.of()));
-        return environment.start(job, report, version, context).secrets().entrySet().stream()
+        return environment.start(job, report, version, parameters, context).secrets().entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().value()));
     }
 

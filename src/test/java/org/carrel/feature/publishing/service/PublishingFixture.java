@@ -224,7 +224,15 @@ final class PublishingFixture implements AutoCloseable {
             service = new LocalPublishService(
                     installer,
                     new BuildRunner(new BuildRunner.Parts(
-                            name, archives, files, this, trial, (_, _, _, context) -> context, others, rules, clock)));
+                            name,
+                            archives,
+                            files,
+                            this,
+                            trial,
+                            (_, _, _, _, context) -> context,
+                            others,
+                            rules,
+                            clock)));
             environments = new EnvironmentBuilder(
                     new EnvironmentBuilder.Parts(true, archives, files, installer, others, rules, clock));
             var releases = new PublishedReleases(new PublishedReleases.Parts(appStore, files, installer, others, true));

@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -85,6 +86,7 @@ class RunOutputsTest {
     @TempDir
     Path directory;
 
+    private final List<String> checkedParameters = new CopyOnWriteArrayList<>();
     private final FakeRenderer renderer = new FakeRenderer();
     private final BlockingQueue<Mail> sent = new LinkedBlockingQueue<>();
     private final Set<UserId> disabled = ConcurrentHashMap.newKeySet();
@@ -261,6 +263,7 @@ class RunOutputsTest {
         renderer.endings.addAll(Collections.nCopies(3, "high tide"));
         resultOf("queued");
         assertThat(renderer.lastEnvironment).isEqualTo(environment);
+        assertThat(checkedParameters).containsOnly(environment.get(RunParameters.VARIABLE));
     }
 
     @Test
@@ -574,7 +577,10 @@ class RunOutputsTest {
         return LocalRuns.open(new LocalRuns.Parts(
                 directory.resolve("runs"),
                 renderer,
-                (_, _, _, context) -> context,
+                (_, _, _, parameters, context) -> {
+                    parameters.ifPresent(checkedParameters::add);
+                    return context;
+                },
                 node.appStore,
                 node.archives,
                 node.files,
