@@ -112,6 +112,15 @@ class FileServerTest {
     }
 
     @Test
+    void a_page_keeps_its_own_character_set() throws Exception {
+        write("latin.html", "<meta charset='iso-8859-1'>" + TEXT);
+        write("plain.html", "charset=latin1");
+        assertThat(get("/latin.html").header("Content-Type")).contains("text/html");
+        assertThat(get("/latin.html", GZIP).header("Content-Type")).contains("text/html");
+        assertThat(get("/plain.html").header("Content-Type")).contains("text/html; charset=utf-8");
+    }
+
+    @Test
     void hidden_files_and_folder_listings_are_not_served() throws Exception {
         for (String name : List.of(".env", "manifest.json", "carrel.yaml", "a/.git/config")) write(name, "secret");
         for (String name : List.of(

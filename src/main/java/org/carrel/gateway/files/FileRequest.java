@@ -33,7 +33,7 @@ public final class FileRequest {
         HeaderFields fields = request.fields();
         this.target = target;
         isHead = request.isMethod("HEAD");
-        name = decode(target.path().substring(1));
+        name = nameOf(target.path());
         query = request.query();
         languages = fields.joinedValues("accept-language");
         acceptsGzip = StaticText.allowsGzip(request);
@@ -43,6 +43,12 @@ public final class FileRequest {
         ifRange = fields.joinedValues("if-range");
         ifMatch = fields.joinedValues("if-match");
         ifNoneMatch = fields.joinedValues("if-none-match");
+    }
+
+    /// Repeated slashes after a folder count as one, as they do on the publisher's disk.
+    static String nameOf(String path) {
+        String name = path.substring(1);
+        return decode(name.contains("//") ? name.replaceAll("/+", "/") : name);
     }
 
     private static String decode(String path) {

@@ -69,7 +69,7 @@ public sealed interface FileResponse {
 
     private static void addTypeAndName(List<Header> headers, FileRequest request, ServedFile file) {
         String type = switch (request.target.use()) {
-            case PAGE -> file.type.withCharset();
+            case PAGE -> file.typeWithCharset;
             case SANDBOXED -> file.type.isScriptOrStyle() ? "text/plain" : file.type.value();
             case WITH_KEY -> file.type.value();
         };

@@ -1,10 +1,17 @@
 package org.carrel.gateway.files;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.carrel.base.http.Answer;
 
 /// The media type of a file, which only its extension determines.
@@ -32,6 +39,11 @@ record FileType(String value) {
             font/otf otf
             """);
 
+    /// Browsers look for a page's character set in this many bytes.
+    private static final int META_BYTES = 1024;
+
+    private static final Pattern META_CHARSET = Pattern.compile("(?i)<meta\\s[^>]*charset\\s*=[\\s\"']*([\\w-]+)");
+
     private static Map<String, String> parse(String table) {
         Map<String, String> types = new HashMap<>();
         table.lines().map(line -> line.split(" ", -1)).forEach(columns -> {
@@ -47,8 +59,17 @@ record FileType(String value) {
         return new FileType(Objects.requireNonNullElse(type, Answer.Download.BINARY));
     }
 
-    String withCharset() {
+    /// Declares text as UTF-8, except for a page that names another character set, which the header would override.
+    String withCharsetOf(Path file) throws IOException {
+        if (isHtml() && declaresOtherCharset(file)) return value;
         return value.startsWith("text/") ? value + "; charset=utf-8" : value;
+    }
+
+    private static boolean declaresOtherCharset(Path page) throws IOException {
+        try (InputStream in = Files.newInputStream(page)) {
+            Matcher meta = META_CHARSET.matcher(new String(in.readNBytes(META_BYTES), StandardCharsets.ISO_8859_1));
+            return meta.find() && !meta.group(1).equalsIgnoreCase("utf-8");
+        }
     }
 
     boolean isCompressible() {

@@ -1,5 +1,6 @@
 package org.carrel.gateway.files;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -22,13 +23,15 @@ public final class ServedFile extends MemoryCache.Entry {
     final String name;
 
     final FileType type;
+    final String typeWithCharset;
     final long length;
     final boolean isGzip;
 
     /// The quoted entity tag. It must not reveal the tree's ID, which protects the directory from local users.
     final String tag;
 
-    private ServedFile(ServedTree.Local tree, Path path, long length, Optional<byte[]> content, boolean isGzip) {
+    private ServedFile(ServedTree.Local tree, Path path, long length, Optional<byte[]> content, boolean isGzip)
+            throws IOException {
         super(length
                 + ENTRY_BYTES
                 + (long) BYTES_PER_NAME_CHARACTER * path.toString().length());
@@ -38,14 +41,15 @@ public final class ServedFile extends MemoryCache.Entry {
         this.isGzip = isGzip;
         name = tree.directory().relativize(path).toString();
         type = FileType.of(fileName());
+        typeWithCharset = type.withCharsetOf(path);
         tag = '"' + HexFormat.of().formatHex(Digests.sha256(tree.id() + "/" + name), 0, 12) + '"';
     }
 
-    static ServedFile onDisk(ServedTree.Local tree, Path path, long length) {
+    static ServedFile onDisk(ServedTree.Local tree, Path path, long length) throws IOException {
         return new ServedFile(tree, path, length, Optional.empty(), false);
     }
 
-    static ServedFile inMemory(ServedTree.Local tree, Path path, byte[] content, boolean isGzip) {
+    static ServedFile inMemory(ServedTree.Local tree, Path path, byte[] content, boolean isGzip) throws IOException {
         return new ServedFile(tree, path, content.length, Optional.of(content), isGzip);
     }
 
