@@ -6,9 +6,14 @@ local({
   warn <- function(...) message("Warning: ", ...)
   fail <- function(...) stop(..., call. = FALSE)
 
+  # Returns a value as its owner typed it. as.character() would return "1e+05" and "TRUE".
+  as_typed <- function(value) {
+    if (is.logical(value)) tolower(value) else vapply(value, format, "", scientific = FALSE, digits = 15)
+  }
+
   # Converts text to the type of the parameter's default. It never parses the text as R code.
   convert <- function(name, value, default) {
-    if (!is.character(value)) return(if (is.character(default)) as.character(value) else value)
+    if (!is.character(value)) return(if (is.character(default)) as_typed(value) else value)
     converter <- switch(class(default)[1],
       Date = as.Date,
       POSIXct = function(text) as.POSIXct(sub("T", " ", text), tz = c(attr(default, "tzone"), "")[1]),

@@ -51,6 +51,8 @@ quarto)
     set --
     if [ -n "${CARREL_PARAMETERS:-}" ]; then
         printf '%s\n' "$CARREL_PARAMETERS" >"$TMPDIR/parameters.yml"
+        ! grep -qE ':"-?[0-9]+[.][0-9]*0"' "$TMPDIR/parameters.yml" ||
+            echo "Warning: a parameter such as 0.50 is passed to Quarto as text. To pass a number, write 0.5."
         # Without --execute, Quarto would show a notebook's stored results.
         set -- --execute --execute-params "$TMPDIR/parameters.yml"
     fi

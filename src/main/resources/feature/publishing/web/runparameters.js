@@ -6,12 +6,12 @@ import { t } from "./words.js";
 /** @typedef {Record<string, unknown>} Values */
 
 /**
- * `ParameterOptions.java` has the same rules. A code such as 007, or one with too many digits, stays text.
+ * `ParameterOptions.java` has the same rules. A code such as 007 or 1.10, or one with too many digits, stays text.
  * @param {string} text
  */
 function parseValue(text) {
   try {
-    return /^(true|false|-?[0-9.]{1,15}|\[.*]|".*")$/s.test(text) ? JSON.parse(text) : text;
+    return /^(true|false|(?!-0$|.*[.].*0$)-?[0-9.]{1,15}|\[.*]|".*")$/s.test(text) ? JSON.parse(text) : text;
   } catch {
     return text;
   }

@@ -34,9 +34,9 @@ final class ParameterOptions {
         return values;
     }
 
-    /// `runparameters.js` has the same rules. A code such as 007, or one with too many digits, stays text.
+    /// `runparameters.js` has the same rules. A code such as 007 or 1.10, or one with too many digits, stays text.
     static Object parse(String text) {
-        if (!text.matches("(?s)true|false|-?[0-9.]{1,15}|\\[.*]|\".*\"")) return text;
+        if (!text.matches("(?s)true|false|(?!-0$|.*[.].*0$)-?[0-9.]{1,15}|\\[.*]|\".*\"")) return text;
         try {
             return Json.read(text.getBytes(StandardCharsets.UTF_8), Object.class);
         } catch (Json.BadJson _) {

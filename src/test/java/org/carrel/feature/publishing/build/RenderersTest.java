@@ -31,16 +31,18 @@ class RenderersTest {
     @Test
     @Needs(Needs.Thing.RMARKDOWN)
     void r_markdown_gets_parameters_and_keeps_its_files_and_metadata() throws Exception {
+        job.variables.put(
+                "CARREL_PARAMETERS", Json.text(Map.of("port", LIKE_CODE, "days", "21.0", "zip", 3_000_000_000L)));
         job.touch("logo.png");
         job.write("report.Rmd", """
                 ---
                 output: html_fragment
-                params: {port: Brest, days: 1}
+                params: {port: Brest, days: 1, zip: "01234"}
                 rmd_output_metadata: {rsc_output_files: [tides.txt]}
                 resource_files: [method.txt, private.csv, "*.png"]
                 ---
                 ```{r, echo=FALSE}
-                cat(params$port, params$days * 2, file = "tides.txt")
+                cat(params$port, params$days * 2, params$zip, file = "tides.txt")
                 rmarkdown::output_metadata$set(rsc_email_suppress_scheduled = TRUE)
                 rm(list = ls(globalenv()), envir = globalenv())
                 ```
@@ -48,7 +50,7 @@ class RenderersTest {
                 """);
         assertThat(job.render("rmarkdown", "report.Rmd")).contains("report.Rmd is not published");
         assertThat(job.kept()).containsExactly(".metadata.json", "logo.png", "method.txt", "report.html", "tides.txt");
-        assertThat(job.read("tides.txt")).isEqualTo(LIKE_CODE + " 42");
+        assertThat(job.read("tides.txt")).isEqualTo(LIKE_CODE + " 42 3000000000");
         assertThat(job.read(".metadata.json")).contains("\"rsc_email_suppress_scheduled\":true");
     }
 
