@@ -207,6 +207,11 @@ public class FakePublishing implements Publishing {
     }
 
     @Override
+    public List<String> ownerWarnings(PublishedApp before, PublishedApp after) {
+        return List.of();
+    }
+
+    @Override
     public List<PublishedApp> readablePins(Principal who) {
         return List.of();
     }

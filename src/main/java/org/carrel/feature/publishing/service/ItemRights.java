@@ -1,5 +1,6 @@
 package org.carrel.feature.publishing.service;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.carrel.feature.publishing.model.Approval.Subject;
 import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
+import org.carrel.feature.publishing.model.Release;
 import org.carrel.feature.publishing.model.Variables;
 
 /// Collects the facts from which `AccessPolicy` decides what an item's content key may do (ADR 114). A parameter
@@ -27,6 +29,8 @@ import org.carrel.feature.publishing.model.Variables;
 /// @param areKeysAllowed the setting `publishing.content-keys`
 public record ItemRights(
         PublishedAppStore store, ItemOptions options, UserStatus.Lookup users, BooleanSupplier areKeysAllowed) {
+    private static final int MAX_NAMED_PINS = 10;
+
     /// Returns why the item's processes may neither get nor use a key.
     public Optional<String> keyProblem(PublishedApp app) {
         if (!areKeysAllowed.getAsBoolean())
@@ -123,8 +127,11 @@ public record ItemRights(
     }
 
     private boolean mayWrite(String item, PublishedApp other) {
-        boolean isPin = other.isPin() || other.history().built().allMatch(AppVersion::isPin);
-        return AccessPolicy.itemMayWrite(isPin, isWriter(item, other), mayRead(item, other));
+        return AccessPolicy.itemMayWrite(canBePin(other), isWriter(item, other), mayRead(item, other));
+    }
+
+    private static boolean canBePin(PublishedApp app) {
+        return app.isPin() || app.history().built().allMatch(AppVersion::isPin);
     }
 
     /// An entry lapses with the owner who added it, unless all the item's owners may write the pin themselves.
@@ -165,11 +172,77 @@ public record ItemRights(
         return owned;
     }
 
+    List<String> ownerWarnings(PublishedApp before, PublishedApp app) {
+        if (before.owners().equals(app.owners())) return List.of();
+        List<UserId> removed = before.owners().stream()
+                .filter(it -> !app.owners().contains(it))
+                .sorted()
+                .toList();
+        List<String> warnings = new ArrayList<>(unreadablePins(app.guid()));
+        if (!removed.isEmpty())
+            approvalProblems(app).forEach(it -> warnings.add("the item gets no CONNECT_API_KEY, because " + it));
+        for (UserId user : removed)
+            pinsOpenTo(app.guid())
+                    .filter(pin -> pin.owners().contains(user) && mayRead(app.guid(), pin))
+                    .limit(MAX_NAMED_PINS)
+                    .forEach(pin -> warnings.add(user.value() + " still owns the pin " + pin.app()
+                            + ", which this item writes; to change that, run: carrel published disallow " + pin.app()
+                            + " --owner " + user.value()));
+        return warnings;
+    }
+
+    /// Returns what the owners must confirm before a live version that would otherwise get a key gets one.
+    private Stream<String> approvalProblems(PublishedApp app) {
+        return app.history().live().stream()
+                .filter(it -> keyProblem(app).isEmpty() && it.requirements().runsCode())
+                .filter(it -> it.release().filter(Release::callsCarrel).isPresent())
+                .flatMap(it -> Stream.of(
+                        versionProblem(app, it),
+                        variableProblem(app, app.variables().values())))
+                .flatMap(Optional::stream);
+    }
+
+    private Stream<PublishedApp> pinsOpenTo(String item) {
+        return store.all().stream().filter(pin -> isWriter(item, pin));
+    }
+
+    /// Names the owners who keep the item from its pins. A pin that no owner may read is not revealed.
+    private List<String> unreadablePins(String item) {
+        Set<UserId> owners = ownersOf(item);
+        List<String> problems = new ArrayList<>();
+        for (PublishedApp pin : pinsOpenTo(item).toList()) {
+            List<String> excluded = owners.stream()
+                    .filter(it -> !AccessPolicy.itemMayRead(Set.of(it), pin.audience(false), users))
+                    .map(UserId::value)
+                    .sorted()
+                    .toList();
+            if (!excluded.isEmpty() && excluded.size() < owners.size() && problems.size() < MAX_NAMED_PINS)
+                problems.add("this item cannot write the pin " + pin.app() + ", because " + String.join(", ", excluded)
+                        + " may not read the pin; an owner of the pin must run: carrel published allow " + pin.app()
+                        + " " + String.join(" ", excluded));
+        }
+        return problems;
+    }
+
+    /// Explains why the item cannot create a pin with a name that its author already uses.
+    PublishRefusal nameTaken(String item, String name) {
+        boolean isOtherContent = store.all().stream()
+                .filter(app -> app.names().name().equals(name) && app.owners().contains(authorOf(item)))
+                .anyMatch(app -> app.guid().equals(item) || (!canBePin(app) && mayRead(item, app)));
+        if (!isOtherContent) return notWritable(item);
+        return new PublishRefusal(
+                403, "a report or app already has the name \"" + name + "\"; give the pin another name");
+    }
+
     /// The response is the same whether or not the pin exists.
     PublishRefusal notWritable(String item) {
+        List<String> problems = unreadablePins(item);
+        String cause = problems.isEmpty()
+                ? "this item may not write the pin. Every"
+                : String.join(". Also, ", problems) + ". For any other pin, every";
         return new PublishRefusal(
                 403,
-                "this item may not write the pin. Every owner of the item must be able to read the pin, and an owner of"
+                cause + " owner of the item must be able to read the pin, and an owner of"
                         + " the pin must run: carrel published options PIN writers --add "
                         + store.find(item).map(it -> it.app().value()).orElse(item));
     }

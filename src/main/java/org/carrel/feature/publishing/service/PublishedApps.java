@@ -205,7 +205,7 @@ public record PublishedApps(
                 throw PublishRefusal.conflict("the cluster has reached the limit of " + MAX_APPS
                         + " published apps; ask an administrator to delete unused apps");
             String guid = UUID.randomUUID().toString();
-            if (item.isPresent() && isTaken(guid, publisher, name)) throw items.notWritable(item.get());
+            if (item.isPresent() && isTaken(guid, publisher, name)) throw items.nameTaken(item.get(), name);
             AppNames names = names(guid, publisher, name, title);
             AppRecord app =
                     AppRecord.create(guid, newId(), store().accounts().idOf(publisher), names, now(), store().writer());
@@ -308,6 +308,11 @@ public record PublishedApps(
         } else publicApps.close(found.guid());
         if (wanted != found.isPublic()) auditChange(actor, found, "visitors", wanted);
         return store().findIncludingDeleted(found.guid()).orElseThrow();
+    }
+
+    @Override
+    public List<String> ownerWarnings(PublishedApp before, PublishedApp after) {
+        return items.ownerWarnings(before, after);
     }
 
     @Override

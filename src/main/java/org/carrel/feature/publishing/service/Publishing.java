@@ -123,6 +123,9 @@ public interface Publishing {
     /// Opens an app to anonymous visitors and all signed-in users, or limits it to its permissions again.
     PublishedApp setPublic(Actor actor, String app, boolean wanted) throws PublishRefusal, InterruptedException;
 
+    /// Describes what a change of an item's owners means for its key and for the pins that it writes.
+    List<String> ownerWarnings(PublishedApp before, PublishedApp after);
+
     /// Returns the pins whose audience includes the holder of a token, oldest first.
     List<PublishedApp> readablePins(Principal who);
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param trusted whether an administrator allows the app to share the portal's web origin
 /// @param versions the versions, newest first
 /// @param deployments the deployments, newest first
+/// @param warnings the side effects of a change of owners; present only in the response to that change
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedInfo(
         String guid,
@@ -35,4 +36,5 @@ public record PublishedInfo(
         List<PublishedDeployment> deployments,
         @Nullable String description,
         @Nullable String pictureUrl,
-        @Nullable Instant runFailedAt) {}
+        @Nullable Instant runFailedAt,
+        @Nullable List<String> warnings) {}

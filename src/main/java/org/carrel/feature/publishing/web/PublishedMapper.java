@@ -34,6 +34,10 @@ public record PublishedMapper(Publishing publishing, AppCatalog catalog, AppDeta
     }
 
     public PublishedInfo info(PublishedApp app) {
+        return info(app, List.of());
+    }
+
+    PublishedInfo info(PublishedApp app, List<String> warnings) {
         VersionHistory history = app.history();
         return new PublishedInfo(
                 app.guid(),
@@ -56,7 +60,8 @@ public record PublishedMapper(Publishing publishing, AppCatalog catalog, AppDeta
                 details.picture(app.guid())
                         .map(it -> PublishedResources.PUBLISHED + "/" + app.guid() + "/picture?v=" + it.version())
                         .orElse(null),
-                runs.failedAt(app).orElse(null));
+                runs.failedAt(app).orElse(null),
+                warnings.isEmpty() ? null : warnings);
     }
 
     static PublishedVersion version(PublishedApp app, AppVersion version) {

@@ -265,11 +265,11 @@ public record PublishedResources(
             publishing.requireVisitorsAllowed();
             // Open the app last, so that a rejected request exposes nothing.
             publishing.permit(caller(call), app, next);
-            return answer(publishing.setPublic(caller(call), app.guid(), true));
+            return answerWithWarnings(app, publishing.setPublic(caller(call), app.guid(), true));
         }
         if (visitors != null || Boolean.FALSE.equals(request.everybody()))
             publishing.setPublic(caller(call), app.guid(), false);
-        return answer(publishing.permit(caller(call), app, next));
+        return answerWithWarnings(app, publishing.permit(caller(call), app, next));
     }
 
     /// Resolves user names and rejects unknown users. The users in `old` are always accepted. Otherwise, one user
@@ -315,6 +315,10 @@ public record PublishedResources(
 
     private Answer answer(PublishedApp app) {
         return ApiCall.json(200, mapper.info(app));
+    }
+
+    private Answer answerWithWarnings(PublishedApp before, PublishedApp after) {
+        return ApiCall.json(200, mapper.info(after, publishing.ownerWarnings(before, after)));
     }
 
     private static String nullToEmpty(@Nullable String given) {

@@ -358,6 +358,45 @@ class ContentKeysTest {
     }
 
     @Test
+    void a_new_owner_who_cannot_read_a_written_pin_is_named() throws Exception {
+        String pin = publish(item, "cars", PIN);
+        addWriter(EVA, publish(EVA, "secret", PIN));
+        PublishedApp before = app();
+        setOwners(ADA, BEN);
+        String command = "carrel published allow cars ben";
+        assertThat(publishing.ownerWarnings(before, app()))
+                .singleElement()
+                .asString()
+                .endsWith(command);
+        assertThatThrownBy(() -> deploy(item, pin, PIN))
+                .hasMessageContaining(command)
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void removing_an_owner_warns_about_the_key_and_the_pins() throws Exception {
+        setOwners(ADA, BEN);
+        deploy(BEN, report, CODE);
+        publish(item, "cars", PIN);
+        PublishedApp before = app();
+        setOwners(ADA);
+        assertThat(publishing.ownerWarnings(before, app()))
+                .satisfiesExactly(
+                        key -> assertThat(key).endsWith("carrel published use tides 2"),
+                        pin -> assertThat(pin).endsWith("carrel published disallow cars --owner ben"));
+        assertThat(publishing.ownerWarnings(app(), app())).isEmpty();
+    }
+
+    @Test
+    void a_pin_cannot_take_the_name_of_a_report() throws Exception {
+        publish(ADA, "boats", CODE);
+        publish(ADA, "cars", PIN);
+        for (String name : List.of("tides", "boats"))
+            assertThatThrownBy(() -> publishing.create(item, name, "")).hasMessageContaining("another name");
+        assertThatThrownBy(() -> publishing.create(item, "cars", "")).hasMessageContaining("writers --add tides");
+    }
+
+    @Test
     void a_key_is_not_sent_to_a_proxy() throws Exception {
         Map<String, String> variables = start("job", "http_proxy", "NO_PROXY");
         assertThat(ContentKey.proxyExemption(variables)).containsEntry("no_proxy", "own,127.0.0.1");
