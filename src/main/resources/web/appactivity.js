@@ -34,6 +34,7 @@ export function appUse(action) {
   const present = h("section", { "aria-labelledby": "present" });
   const failed = h("section", { "aria-labelledby": "failed", hidden: true });
   const history = h("a", {}, t("app.history"));
+  const historyLink = h("p", {}, history);
   const written = h("section", { "aria-labelledby": "written", hidden: true });
 
   /**
@@ -73,7 +74,7 @@ export function appUse(action) {
     fill(failed, h("h2", { id: "failed" }, t("app.failed")), h("ul.troubles", {}, failures.slice(0, FAILURES_SHOWN).map(failure)));
   }
 
-  return { summary, parts: [present, failed, written, h("p", {}, history)], load };
+  return { summary, present, historyLink, parts: [present, failed, written, historyLink], load };
 }
 
 /** @param {Session} session */

@@ -3,7 +3,7 @@ import { facts, get, Trouble } from "./api.js";
 import { buildLog } from "./buildlog.js";
 import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, toast } from "./frame.js";
-import { audienceOf } from "./publishedlabels.js";
+import { audienceOf, isDocument } from "./publishedlabels.js";
 import { renderSections, sectionsAt } from "./publishedsections.js";
 import { isSilent, previewOf, tile } from "./session.js";
 import { appUse, linkField } from "./appactivity.js";
@@ -108,6 +108,7 @@ function show(app, isOwner) {
   fill(end, heading("end", "published.end"), h("p.soft", {}, t("published.end-what")), h("div.row", {}, button("button.danger", "published.delete", async () => (await forms()).deleteApp(app))));
   end.hidden = !mayPublish;
   used.hidden = !app.offered;
+  use.present.hidden = use.historyLink.hidden = isDocument(app) && app.sessions.length === 0;
   const [newest] = buildsOf(app);
   if (!newest || newest.id === newestBuild) return;
   newestBuild = newest.id;
@@ -145,7 +146,7 @@ function versionsOf(app, isOwner) {
   };
   const outdated = app.sessions.filter((/** @type {App} */ it) => app.live && it.version && it.version !== app.live && it.state !== "draining" && !previewOf(it) && !isSilent(it));
   const warning = outdated.length > 0 && h("div.row", { key: "outdated" }, h("p.warning", {}, n("version.outdated", outdated.length)), button("button.plain", "version.stop-outdated", async () => (await forms()).stopSessions(guid, outdated)));
-  return [heading("versions", "version.title", isOwner && button("button.primary", "upload.version", upload)), versionTable(app, acts), warning, h("p.hint", {}, t("version.hint"))];
+  return [heading("versions", "version.title", isOwner && button("button.primary", "upload.version", upload)), versionTable(app, acts), warning, h("p.hint", {}, !isDocument(app) && `${t("version.sessions")} `, t("version.hint"))];
 }
 
 /** @param {App} app */

@@ -17,3 +17,8 @@ export function audienceOf({ visitors, everybody, users, groups }) {
 export function isApi({ kind }) {
   return kind.endsWith("api");
 }
+
+/** @param {Record<string, any>} app */
+export function isDocument({ kind }) {
+  return /(static|script)$/.test(kind);
+}

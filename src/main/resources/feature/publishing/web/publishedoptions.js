@@ -3,7 +3,7 @@ import { get, post } from "./api.js";
 import { h } from "./dom.js";
 import { t } from "./words.js";
 
-/** @typedef {{ name: string, type: "flag" | "number" | "list", relevant: boolean, value: string, members: string[], min?: number, max?: number }} Option */
+/** @typedef {{ name: string, type: "flag" | "number" | "list", applies: boolean, relevant: boolean, value: string, members: string[], min?: number, max?: number }} Option */
 /** @typedef {{ element: Node, change: () => object | false }} Editor `change` returns the request's fields if the user has edited the option */
 /** @typedef {typeof import("./form.js").field} Field */
 
@@ -17,7 +17,7 @@ export async function render(_app, { path, heading, button }) {
   if (options.length === 0) return undefined;
   return [
     heading("option.title", button("button.plain", "audience.change", () => edit(path, options), t("option.title"))),
-    h("dl", {}, options.flatMap((option) => [h("dt.soft", {}, t(`option.${option.name}`)), h("dd", {}, summary(option))])),
+    h("dl", {}, options.flatMap((option) => [h("dt.soft", {}, t(`option.${option.name}`)), h("dd", {}, summary(option), !option.applies && h("p.warning", {}, t("option.no-effect")))])),
   ];
 }
 

@@ -1,7 +1,7 @@
 // The sections of a published app's page that are loaded on demand. Each module exports `render(app, page)`, which
 // is called at every refresh. It returns the section's content, or nothing to hide the section.
 import { fill, h } from "./dom.js";
-import { isApi } from "./publishedlabels.js";
+import { isApi, isDocument } from "./publishedlabels.js";
 
 /** @typedef {Record<string, any>} App a REST resource, with `kind` and its running `sessions` */
 /**
@@ -25,7 +25,7 @@ import { isApi } from "./publishedlabels.js";
 const SECTIONS = [
   { id: "address", place: "settings", when: (app) => app.live, load: () => import("./publishedaddress.js") },
   { id: "secrets", place: "settings", load: () => import("./publishedsecrets.js") },
-  { id: "memory", place: "settings", when: (app) => !/(static|script)$/.test(app.kind), load: () => import("./publishedmemory.js") },
+  { id: "memory", place: "settings", when: (app) => !isDocument(app), load: () => import("./publishedmemory.js") },
   { id: "options", place: "settings", load: () => import("./publishedoptions.js") },
   { id: "schedule", place: "content", when: (app) => /-(static|script)$/.test(app.kind), load: () => import("./publishedschedule.js") },
   { id: "processes", place: "content", when: isApi, load: () => import("./publishedprocesses.js") },

@@ -60,9 +60,16 @@ final class OptionsSubcommand extends AppSubcommand<PublishedOptions> {
     List<String> outputLines(PublishedOptions result) {
         List<String> lines = result.options().stream()
                 .filter(it -> option.isEmpty() ? it.relevant() : it.name().equals(option))
-                .flatMap(it -> Stream.of(it.name() + ": " + valueOf(it), "  " + it.description()))
+                .flatMap(OptionsSubcommand::describe)
                 .toList();
         return lines.isEmpty() ? List.of("No option applies to this item.") : lines;
+    }
+
+    private static Stream<String> describe(PublishedOption option) {
+        Stream<String> lines = Stream.of(option.name() + ": " + valueOf(option), "  " + option.description());
+        if (option.applies()) return lines;
+        return Stream.concat(
+                lines, Stream.of("  Warning: this option has no effect on an item of this kind and audience."));
     }
 
     private static String valueOf(PublishedOption option) {

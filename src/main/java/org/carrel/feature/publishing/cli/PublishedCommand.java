@@ -100,6 +100,11 @@ public final class PublishedCommand extends ApiCommand {
         return client.get(PublishedResources.PUBLISHED + "/" + app, PublishedInfo.class);
     }
 
+    /// Documents, pins and the outputs of scripts are served without a session.
+    private static boolean hasSessions(PublishedInfo app) {
+        return app.versions().stream().anyMatch(it -> !it.kind().matches(".*(static|script)"));
+    }
+
     static boolean isOwnersOnly(PublishedPermissions permissions) {
         return !Boolean.TRUE.equals(permissions.visitors())
                 && !permissions.everybody()
@@ -165,6 +170,8 @@ public final class PublishedCommand extends ApiCommand {
 
         @Override
         List<String> outputLines(PublishedInfo updated) {
+            if (!hasSessions(updated))
+                return List.of("Readers of " + updated.app() + " now use version " + updated.live() + ".");
             return List.of("New sessions of " + updated.app() + " use version " + updated.live()
                     + ". Running sessions keep their current version.");
         }
@@ -265,6 +272,7 @@ public final class PublishedCommand extends ApiCommand {
                 lines.add("Other users cannot open this app until an administrator marks it as trusted. The app"
                         + " shares the portal's host name and port, so it could use the portal with those users'"
                         + " permissions.");
+            if (updated.warnings() != null) updated.warnings().forEach(it -> lines.add("Warning: " + it));
             return lines;
         }
     }
@@ -326,7 +334,8 @@ public final class PublishedCommand extends ApiCommand {
 
         @Override
         PublishedInfo execute(ApiClient client, PublishedInfo app) throws IOException, CommandException {
-            String question = "Delete \"" + app.title() + "\" with all its versions, and stop its sessions? [y/N] ";
+            String question = "Delete \"" + app.title() + "\" with all its versions"
+                    + (hasSessions(app) ? ", and stop its sessions" : "") + "? [y/N] ";
             if (!yes && !environment().confirm(Formatting.clean(question)))
                 throw new CommandException(
                         ExitCode.FAILED, "The app was not deleted. To skip the confirmation prompt, use --yes.");

@@ -41,7 +41,7 @@ final class RunLogSubcommand extends AppSubcommand<RunDetails> {
     List<String> outputLines(RunDetails details) {
         return Stream.concat(
                         details.lines().stream(),
-                        Stream.ofNullable(details.run().error()).map("The run failed: "::concat))
+                        Stream.ofNullable(details.run().error()).map(RunSubcommand::failureMessage))
                 .toList();
     }
 }

@@ -52,8 +52,12 @@ final class RunSubcommand extends AppSubcommand<RunInfo> {
         details.lines().stream().map(Formatting::clean).forEach(environment().err()::println);
         run = details.run();
         if (run.error() != null)
-            throw new CommandException(ExitCode.FAILED, Formatting.clean("The run failed: " + run.error()));
+            throw new CommandException(ExitCode.FAILED, Formatting.clean(failureMessage(run.error())));
         return run;
+    }
+
+    static String failureMessage(String error) {
+        return error.startsWith("the run failed") ? "T" + error.substring(1) : "The run failed: " + error;
     }
 
     private RunInfo startCustom(ApiClient client, String app) throws IOException {

@@ -66,17 +66,27 @@ public record OptionResources(OptionEditor editor) {
         return switch (option) {
             case Option.Flag flag -> {
                 boolean isOn = editor.options().isOn(app.guid(), flag);
-                yield new PublishedOption(name, text, "flag", applies || isOn, isOn ? "on" : "off", null, null, null);
+                yield new PublishedOption(
+                        name, text, "flag", applies, applies || isOn, isOn ? "on" : "off", null, null, null);
             }
             case Option.Count count -> {
                 OptionalInt number = editor.options().number(app.guid(), count);
                 String value = number.isPresent() ? Integer.toString(number.getAsInt()) : "default";
                 yield new PublishedOption(
-                        name, text, "number", applies || number.isPresent(), value, null, count.min(), count.max());
+                        name,
+                        text,
+                        "number",
+                        applies,
+                        applies || number.isPresent(),
+                        value,
+                        null,
+                        count.min(),
+                        count.max());
             }
             case Option.Members list -> {
                 List<String> members = editor.memberNames(app, list);
-                yield new PublishedOption(name, text, "list", applies || !members.isEmpty(), null, members, null, null);
+                yield new PublishedOption(
+                        name, text, "list", applies, applies || !members.isEmpty(), null, members, null, null);
             }
         };
     }
