@@ -127,11 +127,17 @@ public record ItemRights(
     }
 
     private boolean mayWrite(String item, PublishedApp other) {
-        return AccessPolicy.itemMayWrite(canBePin(other), isWriter(item, other), mayRead(item, other));
+        boolean isOtherPin = canBePin(other) && !other.guid().equals(item);
+        return AccessPolicy.itemMayWrite(isOtherPin, isWriter(item, other), mayRead(item, other));
     }
 
-    private static boolean canBePin(PublishedApp app) {
-        return app.isPin() || app.history().built().allMatch(AppVersion::isPin);
+    /// Includes a pin whose first write has not finished, but not a report whose first render has not.
+    static boolean canBePin(PublishedApp app) {
+        return app.isPin()
+                || app.history().versions().stream()
+                        .allMatch(it -> it.release().isPresent()
+                                ? it.isPin()
+                                : !it.requirements().runsCode());
     }
 
     /// An entry lapses with the owner who added it, unless all the item's owners may write the pin themselves.
@@ -203,7 +209,7 @@ public record ItemRights(
     }
 
     private Stream<PublishedApp> pinsOpenTo(String item) {
-        return store.all().stream().filter(pin -> isWriter(item, pin));
+        return store.all().stream().filter(pin -> isWriter(item, pin) && canBePin(pin));
     }
 
     /// Names the owners who keep the item from its pins. A pin that no owner may read is not revealed.

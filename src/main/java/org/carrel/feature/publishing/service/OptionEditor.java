@@ -40,6 +40,8 @@ public record OptionEditor(Publishing publishing, PublishedAppStore apps, ItemOp
         PublishedApp app = add.isEmpty() ? publishing.findChangeable(actor, item) : publishing.findOwned(actor, item);
         if (!(named(name) instanceof Option.Members list))
             throw PublishRefusal.badRequest(name + " is not a list; give it a value");
+        if (list.equals(Option.WRITERS) && !add.isEmpty() && !ItemRights.canBePin(app))
+            throw PublishRefusal.badRequest("only a pin can have writers, and " + app.app() + " is not a pin");
         Set<String> added = members(list, add);
         Set<String> removed = members(list, remove);
         options.change(app.guid(), list, added, removed);

@@ -397,6 +397,26 @@ class ContentKeysTest {
     }
 
     @Test
+    void a_key_does_not_replace_a_report_that_has_not_been_built() throws Exception {
+        String draft = publishing.create(ADA, "draft", "").guid();
+        addWriter(ADA, draft);
+        upload(ADA, draft, CODE);
+        assertRefused(() -> deploy(item, draft, PIN));
+    }
+
+    @Test
+    void a_key_does_not_write_its_own_item() throws Exception {
+        deploy(ADA, report, PIN);
+        addWriter(ADA, report);
+        assertRefused(() -> deploy(item, report, PIN));
+    }
+
+    @Test
+    void a_report_cannot_have_writers() {
+        assertThatThrownBy(() -> addWriter(ADA, report)).hasMessageContaining("only a pin can have writers");
+    }
+
+    @Test
     void a_key_is_not_sent_to_a_proxy() throws Exception {
         Map<String, String> variables = start("job", "http_proxy", "NO_PROXY");
         assertThat(ContentKey.proxyExemption(variables)).containsEntry("no_proxy", "own,127.0.0.1");
