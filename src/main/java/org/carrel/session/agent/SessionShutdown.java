@@ -126,10 +126,14 @@ record SessionShutdown(AgentContext agentContext) {
 
     /// Stops a session inside an attached server, such as RStudio Server. The server keeps running, and a request
     /// that is still in flight makes it restart the session. This method therefore stops the session repeatedly, up
-    /// to `MAX_STOP_ATTEMPTS` times.
+    /// to `MAX_STOP_ATTEMPTS` times after Carrel's own requests have ended. Such a request restarts the session
+    /// again and again if each signal arrives before the new process has answered.
     private Exit stopAttached(SessionId id, Workload workload, SessionRuntime sessionRuntime)
             throws InterruptedException {
-        for (int round = 1; round <= MAX_STOP_ATTEMPTS; round++) {
+        long startNanos = System.nanoTime();
+        int attemptsLeft = MAX_STOP_ATTEMPTS;
+        for (int round = 1; attemptsLeft > 0; round++) {
+            if (!awaitsRequest(sessionRuntime, startNanos)) attemptsLeft--;
             Exit exit = stopWorkload(id, workload, Optional.of(sessionRuntime), false);
             if (exit == Exit.STILL_RUNNING || !resumesAfterStop(workload.handle(), sessionRuntime)) return exit;
             log.info("a session resumed while Carrel was stopping it session={} attempt={}", id, round);
@@ -167,6 +171,10 @@ record SessionShutdown(AgentContext agentContext) {
         }
     }
 
+    private static boolean awaitsRequest(SessionRuntime sessionRuntime, long sinceNanos) {
+        return sessionRuntime.openLeases() > 0 && System.nanoTime() - sinceNanos < LEASE_CLOSE_TIMEOUT.toNanos();
+    }
+
     private boolean resumesAfterStop(Handle handle, SessionRuntime sessionRuntime) throws InterruptedException {
         long startNanos = System.nanoTime();
         // The quiet time starts when the last request is seen to have ended. It must not run out while this thread
@@ -174,8 +182,7 @@ record SessionShutdown(AgentContext agentContext) {
         OptionalLong quietSince = OptionalLong.empty();
         while (true) {
             long now = System.nanoTime();
-            if (sessionRuntime.openLeases() > 0 && now - startNanos < LEASE_CLOSE_TIMEOUT.toNanos())
-                quietSince = OptionalLong.empty();
+            if (awaitsRequest(sessionRuntime, startNanos)) quietSince = OptionalLong.empty();
             else if (quietSince.isEmpty()) quietSince = OptionalLong.of(now);
             else if (now - quietSince.getAsLong() >= QUIET_PERIOD.toNanos()) break;
             if (isAlive(handle)) return true;

@@ -42,6 +42,7 @@ import org.carrel.session.StartResult;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission.Verdict;
 import org.carrel.session.access.Lease;
+import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -349,6 +350,21 @@ class AgentTest {
             agent.stop(session.id(), new End.Stopped("ada"));
             assertThat(endOf(agent, session.id())).isEqualTo(new End.Stopped("ada"));
             assertThat(bench.machine.of(session.id()).orElseThrow().signals).containsExactly(Signal.INT, Signal.INT);
+        }
+    }
+
+    @Test
+    void a_stop_does_not_give_up_while_a_request_of_carrel_keeps_restarting_the_process() throws Exception {
+        bench.app("attached", "answers");
+        try (Agent agent = bench.open()) {
+            Session session = bench.startAndAwaitReady(agent, "ada", "attached");
+            var process = bench.machine.of(session.id()).orElseThrow();
+            Lease lease = ((Verdict.Open) request(agent, session, "ada")).lease();
+            bench.machine.respawns = Optional.of(new AtomicInteger(4));
+            agent.stop(session.id(), new End.Stopped("ada"));
+            Await.until("a signal for each process", () -> process.signals.size() == 5);
+            lease.close();
+            assertThat(endOf(agent, session.id())).isEqualTo(new End.Stopped("ada"));
         }
     }
 
