@@ -57,7 +57,10 @@ class DocumentReadersTest {
                 for (Future<Void> reader : threads.invokeAll(readers)) reader.get();
             }
             report(READERS + " readers opened " + DOCUMENTS_PER_READER + " documents each", start);
-            assertThat(children(carrel)).isSubsetOf(before);
+            assertThat(children(carrel))
+                    .filteredOn(it -> !before.contains(it))
+                    .map(ProcessHandle::info)
+                    .isEmpty();
             assertThat(carrel.get("admin", "/api/v1/sessions?all=true").get("items"))
                     .isEmpty();
 
