@@ -34,6 +34,11 @@ final class ShinyProxyResource {
         Optional<SettingsTree.Fields> first =
                 resources.stream().filter(it -> hasKind(it, "ShinyProxy")).findFirst();
         if (!(first.flatMap(it -> it.get("spec")).orElse(null) instanceof SettingsTree.Fields spec)) return documents;
+        if (first.orElseThrow().get("metadata").orElse(null) instanceof SettingsTree.Fields metadata)
+            metadata.get("namespace")
+                    .ifPresent(name -> notes.add(
+                            name.where(),
+                            "metadata.namespace was not imported; to run sessions there, set `kubernetes.namespace`"));
         resources.remove(first.orElseThrow());
         for (SettingsTree.Fields other : resources)
             notes.add(other.where(), "this resource was not imported: only the first ShinyProxy resource is read");

@@ -49,6 +49,7 @@ class ShinyProxyKubernetesTest {
         Path file = Files.writeString(directory.resolve("shinyproxy.yaml"), before + """
                 apiVersion: openanalytics.eu/v1
                 kind: ShinyProxy
+                metadata: {namespace: lab}
                 spec:
                   fqdn: apps.lab.example
                   additionalFqdns: [old.lab.example]
@@ -60,7 +61,8 @@ class ShinyProxyKubernetesTest {
                 new SettingsFixture(directory).file(result.settings()).settings();
         assertThat(settings.catalog().apps()).hasSize(1);
         assertThat(settings.http().hosts()).containsExactly("apps.lab.example", "old.lab.example");
-        assertThat(result.notes().toString()).contains("this resource was not imported", "Carrel's ingress");
+        assertThat(result.notes().toString())
+                .contains("this resource was not imported", "Carrel's ingress", "metadata.namespace");
     }
 
     @Test
