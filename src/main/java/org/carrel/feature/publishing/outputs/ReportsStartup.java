@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.auth.identity.ConfirmedAddresses;
+import org.carrel.auth.identity.UserAddresses;
 import org.carrel.auth.registry.UserRegistry;
 import org.carrel.base.Loop;
 import org.carrel.base.http.Routes;
@@ -34,6 +35,7 @@ public final class ReportsStartup {
         var addresses = new ReportAddresses(
                 node.store.map(ReportAddresses.TYPE), users, users::emailOf, node.users.auth.signer(), node.time);
         node.extensions.provide(ConfirmedAddresses.class, addresses::confirmed);
+        node.extensions.provide(UserAddresses.class, addresses::of);
         var notices = apps.attach(node.store.map(ReportMail.TYPE));
         mail = node.mail.map(queue -> new ReportMail(new ReportMail.Parts(
                 queue,
