@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.carrel.api.HomeReplicaInfo;
 import org.carrel.api.QueueInfo;
 import org.carrel.domain.DurationFormat;
@@ -14,10 +13,6 @@ import org.carrel.domain.DurationFormat;
 /// that the text cannot inject terminal escape sequences.
 public final class Formatting {
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
-    /// Matches each position in a CSV cell where a spreadsheet formula could start. This includes the positions
-    /// after `,`, `;` and `|`. A spreadsheet that expects a different separator than Carrel writes ignores the
-    /// quotes, and may split the cell there.
-    private static final Pattern FORMULA_START = Pattern.compile("(?:^|[,;|])[ \"]*+(?=[=+@-])");
 
     private Formatting() {}
 
@@ -80,13 +75,6 @@ public final class Formatting {
             else clean.appendCodePoint(c);
         });
         return clean.toString();
-    }
-
-    /// Quotes a CSV cell according to RFC 4180, and prevents a spreadsheet from reading any part of the text as a
-    /// formula.
-    public static String csv(String text) {
-        String clean = FORMULA_START.matcher(clean(text)).replaceAll("$0'");
-        return clean.matches("[^,;\"]*") ? clean : "\"" + clean.replace("\"", "\"\"") + "\"";
     }
 
     private static String line(List<String> cells, int[] width) {

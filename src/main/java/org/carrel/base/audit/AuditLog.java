@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.base.Loop;
 import org.carrel.base.Trigger;
@@ -35,6 +36,7 @@ public final class AuditLog implements Audit, AutoCloseable {
 
     private final InstantSource time;
     private final RotatingAuditFile file;
+    private final Map<Path, AuditSearch.Span> spans = new ConcurrentHashMap<>();
     private final BlockingQueue<String> queue = new ArrayBlockingQueue<>(MAX_QUEUED);
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong lost = new AtomicLong();
@@ -66,7 +68,7 @@ public final class AuditLog implements Audit, AutoCloseable {
 
     /// Searches the entries that have been written so far, and returns the newest first.
     public List<AuditLine> find(AuditQuery query) throws IOException {
-        return AuditSearch.find(file.paths(), query);
+        return AuditSearch.find(file.paths(), spans, query);
     }
 
     /// Returns the number of entries written to the file.

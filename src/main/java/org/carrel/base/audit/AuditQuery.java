@@ -25,6 +25,10 @@ public record AuditQuery(Optional<Owner> user, Set<String> eventTypes, Instant f
         eventTypes = Set.copyOf(eventTypes);
     }
 
+    public AuditQuery endingBefore(Mark end) {
+        return new AuditQuery(user, eventTypes, from, end, limit);
+    }
+
     public boolean matches(AuditLine line) {
         return !line.mark().time().isBefore(from)
                 && line.mark().isBefore(before)

@@ -3,6 +3,7 @@ package org.carrel.base.audit;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -11,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.carrel.base.audit.AuditLine.Mark;
 import org.carrel.base.json.Json;
 import org.carrel.domain.text.Message;
@@ -21,14 +24,19 @@ import org.carrel.domain.text.Message;
 /// Searches the audit log files, even while they are being written. Invalid lines, such as those left by a crash, are
 /// ignored.
 ///
-/// If the clock was set back, entries are out of order, so the search must read every file. It reads the newest lines
-/// first. A cheap text comparison then rules out most other lines without parsing them.
+/// If the clock was set back, entries are out of order, so the search must consider every file. It reads the newest
+/// lines first. A cheap text comparison then rules out most other lines without parsing them.
 final class AuditSearch {
     /// The prefix of every line that `AuditLog` writes.
     private static final String LINE_PREFIX = "{\"time\":\"";
 
     private static final int TIME_PREFIX_LENGTH = LINE_PREFIX.length() + "2026-12-01T12:00:00".length();
     private static final Set<String> COMMON_FIELDS = Set.of("time", "what", "who", "outcome", "reasonMessage");
+
+    /// The times that a file covers, formatted like `latest`. Without them, an export would read every file again for
+    /// each page of entries.
+    /// @param attributes the file's attributes when it was read, which differ after a write or a rotation
+    record Span(Map<String, Object> attributes, String first, String last) {}
 
     private final AuditQuery query;
     private final Optional<String> user;
@@ -50,16 +58,42 @@ final class AuditSearch {
 
     /// @param files the log files, newest first, so that a concurrent rotation can repeat a file but cannot skip
     ///     one
+    /// @param spans what earlier searches have learned about the files; the search updates it
     /// @return the matching entries, newest first
-    static List<AuditLine> find(List<Path> files, AuditQuery query) throws IOException {
+    static List<AuditLine> find(List<Path> files, Map<Path, Span> spans, AuditQuery query) throws IOException {
         AuditSearch search = new AuditSearch(query);
         for (Path file : files)
             try {
-                ReverseLineReader.read(file, search::consider);
+                search.read(file, spans);
             } catch (NoSuchFileException notYet) {
                 // The log does not have this many files yet, or is being rotated.
             }
         return List.copyOf(search.newest.descendingMap().values());
+    }
+
+    private void read(Path file, Map<Path, Span> spans) throws IOException {
+        Map<String, Object> attributes = attributes(file);
+        Span known = spans.get(file);
+        if (known != null && known.attributes().equals(attributes)) {
+            if (overlaps(known.first(), known.last())) ReverseLineReader.read(file, this::consider);
+            return;
+        }
+        NavigableSet<String> times = new TreeSet<>();
+        ReverseLineReader.read(file, text -> {
+            if (text.length() >= TIME_PREFIX_LENGTH) times.add(text.substring(0, TIME_PREFIX_LENGTH));
+            if (times.size() > 2) times.remove(times.higher(times.first()));
+            consider(text);
+        });
+        if (!times.isEmpty() && attributes.equals(attributes(file)))
+            spans.put(file, new Span(attributes, times.first(), times.last()));
+    }
+
+    private static Map<String, Object> attributes(Path file) throws IOException {
+        return Files.readAttributes(file, "fileKey,size,lastModifiedTime");
+    }
+
+    private boolean overlaps(String first, String last) {
+        return last.compareTo(earliest) >= 0 && first.compareTo(latest) <= 0;
     }
 
     private void consider(String text) {
@@ -73,8 +107,7 @@ final class AuditSearch {
     private boolean mayMatch(String text) {
         if (text.length() < TIME_PREFIX_LENGTH) return false;
         String second = text.substring(0, TIME_PREFIX_LENGTH);
-        return second.compareTo(earliest) >= 0
-                && second.compareTo(latest) <= 0
+        return overlaps(second, second)
                 && (user.isEmpty() || text.contains(user.get()))
                 && (eventTypes.isEmpty() || eventTypes.stream().anyMatch(text::contains));
     }

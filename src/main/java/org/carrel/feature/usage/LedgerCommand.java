@@ -15,6 +15,7 @@ import org.carrel.cli.ApiCommand;
 import org.carrel.cli.CommandException;
 import org.carrel.cli.ExitCode;
 import org.carrel.cli.Formatting;
+import org.carrel.domain.text.Csv;
 import org.carrel.feature.usage.UsageInfo.Line;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -154,7 +155,7 @@ public final class LedgerCommand extends ApiCommand {
         for (Line line : usage.items())
             out.println(String.join(
                     ",",
-                    Formatting.csv(line.name()),
+                    Csv.cell(line.name()),
                     line.from().toString(),
                     line.until().toString(),
                     number(line.waitingSeconds()),

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.cli.CommandEnvironment;
 import org.carrel.cli.Formatting;
+import org.carrel.domain.text.Csv;
 import org.jspecify.annotations.Nullable;
 
 /// A row in the output of `carrel user import` and `carrel user links`.
@@ -28,7 +29,7 @@ record InvitationLink(
 
     private String csv() {
         return Stream.of(user, name, link, email, expires)
-                .map(cell -> Formatting.csv(Objects.toString(cell, "")))
+                .map(cell -> Csv.cell(Objects.toString(cell, "")))
                 .collect(Collectors.joining(","));
     }
 }

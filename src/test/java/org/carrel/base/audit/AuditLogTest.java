@@ -217,6 +217,21 @@ class AuditLogTest {
     }
 
     @Test
+    void repeated_searches_find_new_entries_after_writes_and_rotations() throws Exception {
+        try (AuditLog audit = openWithMaxSize(300)) {
+            for (int i = 1; i <= 12; i++) {
+                int count = i;
+                clock.advance(Duration.ofHours(1));
+                audit.note(entry("user" + i));
+                Await.until("it is written", () -> audit.written() == count);
+                Instant from = clock.instant().minus(Duration.ofHours(4));
+                assertThat(audit.find(new AuditQuery(Optional.empty(), Set.of(), from, END, 100)))
+                        .hasSize(Math.min(i, 5));
+            }
+        }
+    }
+
+    @Test
     void truncates_long_values_and_escapes_line_breaks() throws Exception {
         try (AuditLog audit = AuditLog.open(directory(), clock)) {
             audit.note(Entry.of(EventType.SESSION_ENDED, "", "a\nb\"" + "x".repeat(10_000)));

@@ -3,9 +3,12 @@ package org.carrel.web.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.carrel.api.ApiProtocol;
 import org.carrel.base.audit.AuditLine;
 import org.carrel.base.http.Answer;
@@ -70,6 +73,49 @@ class AuditResourcesTest {
         assertThat(actors("?what=sign-in,sign-out")).containsExactly("ben", "ada");
         assertThat(actors("?day=2026-12-01")).containsExactly("root");
         assertThat(actors("?day=2026-12-01&before=2027-01-01T00:00:00Z_0")).containsExactly("root");
+    }
+
+    @Test
+    void a_range_includes_its_first_and_its_last_day() throws Exception {
+        assertThat(actors("?from=2026-12-01")).containsExactly("ben", "root");
+        assertThat(actors("?to=2026-12-01")).containsExactly("root", "ada");
+        assertThat(actors("?from=2026-12-01&to=2026-12-01")).containsExactly("root");
+        assertThat(ask("?from=2026-12-02&to=2026-12-01").status()).isEqualTo(400);
+    }
+
+    @Test
+    void an_export_has_all_pages_and_names_a_missing_node_once() throws Exception {
+        Instant noon = Instant.parse("2026-12-03T12:00:00Z");
+        fixture.auditLogs.put(
+                "n2",
+                IntStream.range(0, 1200)
+                        .mapToObj(i -> line(noon.minusSeconds(i).toString(), "sign-in", "ada"))
+                        .toList());
+        assertThat(export("?from=2026-12-03"))
+                .hasSize(1202)
+                .doesNotHaveDuplicates()
+                .startsWith(
+                        "\uFEFFtime,node,what,who,outcome,user,owner,app,from,more",
+                        ",n3,entries-missing,,the node did not respond,,,,,",
+                        "2026-12-03T12:00:00Z,n2,sign-in,ada,ok,,,,,{}");
+    }
+
+    @Test
+    void an_export_keeps_the_text_of_users_from_becoming_a_formula_or_a_row() throws Exception {
+        AuditLine.Mark mark = AuditLine.Mark.at(Instant.parse("2026-12-03T12:00:00Z"));
+        fixture.auditLogs.put(
+                "n2",
+                List.of(new AuditLine(mark, "sign-in", "=1\n", "ok", Map.of("app", "lab", "path", "Ü;=2"), null)));
+        assertThat(export("?day=2026-12-03").getLast())
+                .isEqualTo("2026-12-03T12:00:00Z,n2,sign-in,'=1?,ok,,,lab,,\"{\"\"path\"\":\"\"Ü;'=2\"\"}\"");
+    }
+
+    private List<String> export(String query) throws Exception {
+        Answer answer = fixture.api.answer(
+                TestRequest.get(ApiProtocol.AUDIT + "/export" + query).as("root", "admin"));
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        ((Answer.Download) answer).content().writeTo(file);
+        return file.toString(StandardCharsets.UTF_8).lines().toList();
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.BulkInputStream;
 import org.carrel.base.file.ZipWriter;
-import org.carrel.cli.Formatting;
+import org.carrel.domain.text.Csv;
 import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileEntries;
@@ -214,7 +214,7 @@ final class StudentFolder {
                         Objects.toString(replicaTime, ""),
                         age,
                         String.join("; ", remarks))
-                .map(Formatting::csv)
+                .map(Csv::cell)
                 .collect(Collectors.joining(",", "", "\r\n"));
     }
 }
