@@ -14,6 +14,7 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.CourseAction;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.feature.courses.model.Meeting;
 import org.carrel.feature.courses.teaching.EnrollmentService;
@@ -123,14 +124,27 @@ public record CourseResources(
             if (!taught.contains(app))
                 throw call.refuse(
                         403,
-                        "you are not a manager of the app " + app
-                                + "; ask an administrator to add you to the app's `managers` setting");
+                        Message.of(
+                                "course.not-manager",
+                                "you are not a manager of the app {app}; ask an administrator to add you to"
+                                        + " the app's `managers` setting",
+                                app));
             // A lower reservation applies to all users of the app, not only to the class.
             if (course.reserve() < Course.RESERVE_ALL)
-                throw call.refuse(403, "only a manager of the app " + app + " can reserve less than 100%");
+                throw call.refuse(
+                        403,
+                        Message.of(
+                                "course.share-needs-manager",
+                                "only a manager of the app {app} can reserve less than 100%",
+                                app));
             // The members of a group have not agreed to join the lecturer's course.
             if (course.editors() && !course.groups().isEmpty())
-                throw call.refuse(403, "only a manager of the app " + app + " can start editors for groups");
+                throw call.refuse(
+                        403,
+                        Message.of(
+                                "course.groups-need-manager",
+                                "only a manager of the app {app} can start editors for groups",
+                                app));
         }
     }
 

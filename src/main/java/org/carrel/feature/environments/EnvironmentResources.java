@@ -21,6 +21,7 @@ import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.publishing.api.Language;
 import org.carrel.feature.publishing.api.PackageBuilder;
@@ -99,10 +100,17 @@ public record EnvironmentResources(
             throw call.refuse(409, app.id() + " cannot have an environment, because " + unsupported.get());
         Optional<String> version = call.parameter("version");
         if (!version.stream().allMatch(VERSION.asMatchPredicate()))
-            throw call.refuse(400, "version: must be a version number such as 4.3 or 3.12");
+            throw call.refuse(
+                    400,
+                    Message.of("environment.invalid-version", "version: must be a version number such as 4.3 or 3.12"));
         byte[] file = readFile(call);
         if (file.length == 0 || isRenvLock(file) != (language == Language.R))
-            throw call.refuse(400, "the file is not a valid " + language.fileName() + "; choose another file");
+            throw call.refuse(
+                    400,
+                    Message.of(
+                            "environment.invalid-file",
+                            "the file is not a valid {name}; choose another file",
+                            language.fileName()));
         try {
             EnvironmentRecord.Build build = service.start(
                     app.id(), language, file, version, call.caller().user().toString());
@@ -121,7 +129,12 @@ public record EnvironmentResources(
         } catch (BodyTooLargeException _) {
             // The error is reported below.
         }
-        throw call.refuse(413, "the uploaded file is larger than the limit of " + MAX_FILE_BYTES + " bytes");
+        throw call.refuse(
+                413,
+                Message.of(
+                        "environment.too-large",
+                        "the uploaded file is larger than the limit of {limit} bytes",
+                        MAX_FILE_BYTES));
     }
 
     /// The builder would read any other JSON object as an empty list of packages, and that build would succeed.

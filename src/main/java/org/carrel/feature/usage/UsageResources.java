@@ -15,6 +15,7 @@ import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageLine;
@@ -74,13 +75,17 @@ public record UsageResources(UsageReports reports, InstantSource time, ZoneId zo
         LocalDate today = LocalDate.ofInstant(time.instant(), zone);
         LocalDate last = apiCall.day("to").orElse(today);
         LocalDate first = apiCall.day("from").orElse(last.withDayOfMonth(1));
-        if (last.isBefore(first)) throw apiCall.refuse(400, "to: must not be earlier than the `from` date, " + first);
+        if (last.isBefore(first))
+            throw apiCall.refuse(
+                    400, Message.of("usage.reversed", "to: must not be earlier than the `from` date, {first}", first));
         List<Instant> edges = step.edges(first, last, zone);
         if (edges.size() > UsageQuery.MAX_EDGES)
             throw apiCall.refuse(
                     400,
-                    "step: the report would have more than 1000 periods;"
-                            + " use a larger step or a shorter date range");
+                    Message.of(
+                            "usage.too-many-periods",
+                            "step: the report would have more than 1000 periods; use a larger step or a"
+                                    + " shorter date range"));
         boolean machines = apiCall.flag("machines");
         if (machines && !apiCall.caller().isAdmin())
             throw apiCall.refuse(403, "machines: only administrators can view the usage of cloud machines");

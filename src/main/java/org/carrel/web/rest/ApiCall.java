@@ -124,7 +124,10 @@ public record ApiCall(
         return UserId.ofTyped(name)
                 .orElseThrow(() -> refuse(
                         400,
-                        "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter, a digit or `_`"));
+                        Message.of(
+                                "request.invalid-user",
+                                "user: must be 1 to 64 characters (a-z 0-9 _ . @ -) and start with a letter,"
+                                        + " a digit or `_`")));
     }
 
     public Optional<LocalDate> day(String name) {
@@ -152,7 +155,12 @@ public record ApiCall(
     public byte[] file(int maxBytes) throws IOException {
         byte[] bytes = request.body().readNBytes(maxBytes + 1);
         if (bytes.length > maxBytes)
-            throw refuse(413, "the uploaded file is larger than the limit of " + maxBytes + " bytes");
+            throw refuse(
+                    413,
+                    Message.of(
+                            "request.file-too-large",
+                            "the uploaded file is larger than the limit of {limit} bytes",
+                            maxBytes));
         return bytes;
     }
 

@@ -120,7 +120,9 @@ public final class RestApi implements Handler {
     private Principal reauthenticate(AccessRule rule, ApiCall call) throws InterruptedException {
         Principal principal = reauthenticator.reauthenticate(call);
         if (!AccessPolicy.allows(Requester.of(Credential.PASSWORD, principal), rule))
-            throw call.refuse(403, "permission denied: only administrators can perform this action");
+            throw call.refuse(
+                    403,
+                    Message.of("request.admin-only", "permission denied: only administrators can perform this action"));
         return principal;
     }
 

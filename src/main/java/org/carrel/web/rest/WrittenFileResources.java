@@ -23,6 +23,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
@@ -119,7 +120,9 @@ public record WrittenFileResources(AppCatalog catalog, Views views, Nodes nodes,
         } catch (IllegalArgumentException malformed) {
             throw notFound(call);
         } catch (IOException unreachable) {
-            throw call.refuse(503, "could not fetch the files from their node; try again later");
+            throw call.refuse(
+                    503,
+                    Message.of("written.unreachable", "could not fetch the files from their node; try again later"));
         }
         if (archive.length == 0 && piece == 0) throw notFound(call);
         if (archive.length == WrittenFiles.PIECE_BYTES

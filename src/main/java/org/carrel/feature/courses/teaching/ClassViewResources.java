@@ -15,6 +15,7 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.courses.model.Course;
 import org.carrel.session.SessionRequest;
 import org.carrel.session.Sessions;
@@ -59,7 +60,8 @@ public record ClassViewResources(ClassView classView, Starts starts, Sessions se
                 .filter(SessionId::isWellFormed)
                 .flatMap(id -> classView.views().current().session(new SessionId(id)))
                 .filter(it -> rosters.includes(course, it))
-                .orElseThrow(() -> call.refuse(404, "session not found in this course"));
+                .orElseThrow(
+                        () -> call.refuse(404, Message.of("class.no-session", "session not found in this course")));
         SessionRequest request = new SessionRequest(
                 session.key(),
                 QueueTickets.of(call.head().id()),
@@ -73,7 +75,11 @@ public record ClassViewResources(ClassView classView, Starts starts, Sessions se
                 .with("by", call.caller().user())
                 .withRequest(call.head()));
         if (result instanceof StartResult.Granted || result instanceof StartResult.Existing) return Answer.empty(204);
-        throw call.refuse(409, "the session has stopped but could not start again; ask the student to open the app");
+        throw call.refuse(
+                409,
+                Message.of(
+                        "class.not-restarted",
+                        "the session has stopped but could not start again; ask the student to open the app"));
     }
 
     /// Returns the session's options, if the student may still select them.
@@ -82,18 +88,26 @@ public record ClassViewResources(ClassView classView, Starts starts, Sessions se
                 .rosters()
                 .directory()
                 .find(session.owner())
-                .orElseThrow(() -> call.refuse(409, "the student's account is disabled; contact an administrator"));
+                .orElseThrow(() -> call.refuse(
+                        409,
+                        Message.of("class.disabled", "the student's account is disabled; contact an administrator")));
         App app = classView.rosters().catalog().definition(session.app()).orElseThrow();
         try {
             return starts.choices().select(student.principal(), app, session.chosen());
         } catch (IllegalArgumentException _) {
-            throw call.refuse(409, "the session's options are no longer available; ask the student to restart it");
+            throw call.refuse(
+                    409,
+                    Message.of(
+                            "class.options-gone",
+                            "the session's options are no longer available; ask the student to restart it"));
         }
     }
 
     private void stop(Session session, ApiCall call) throws InterruptedException {
         if (sessions.stop(session.id(), new End.Stopped(call.caller().user().value()))
-                .isEmpty()) throw call.refuse(409, "the session's server is not responding; try again later");
+                .isEmpty())
+            throw call.refuse(
+                    409, Message.of("class.unreachable", "the session's server is not responding; try again later"));
         audit.note(call.auditEntry(Audit.EventType.SESSION_STOP)
                 .with("session", session.id())
                 .with("app", session.app())
@@ -109,7 +123,8 @@ public record ClassViewResources(ClassView classView, Starts starts, Sessions se
                     .isPresent()) {
                 long left = deadline - System.nanoTime();
                 if (left <= 0 || changes.ended())
-                    throw call.refuse(409, "the session is still stopping; try again in a moment");
+                    throw call.refuse(
+                            409, Message.of("class.stopping", "the session is still stopping; try again in a moment"));
                 changes.next(Duration.ofNanos(left));
             }
         }

@@ -12,6 +12,7 @@ import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.CourseAction;
 import org.carrel.domain.access.CourseRole;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.api.StudentAccounts;
@@ -75,10 +76,16 @@ record MemberResources(
                 .findFirst()
                 .orElseThrow(() -> call.refuse(400, "role: must be `student`, `assistant` or `lecturer`"));
         if (rosters.directory().find(user).isEmpty())
-            throw call.refuse(404, "the user " + user + " was not found; to add new students, import a class list");
+            throw call.refuse(
+                    404,
+                    Message.of(
+                            "member.not-found",
+                            "the user {user} was not found; to add new students, import a class list",
+                            user));
         if (course.lists(user))
             throw call.refuse(409, user + " is already in the course; to change the role, remove the user first");
-        if (course.freePlaces() <= 0) throw call.refuse(409, "the course is full; remove a member first");
+        if (course.freePlaces() <= 0)
+            throw call.refuse(409, Message.of("member.course-full", "the course is full; remove a member first"));
         if (role == CourseRole.LECTURER && !rosters.isLecturer(user))
             throw call.refuse(
                     409, user + " is not a lecturer; an administrator grants that role in the `teaching` settings");
@@ -118,7 +125,11 @@ record MemberResources(
         if (!service.rosters().enrollments().of(course, user).isListed())
             throw call.refuse(404, user + " is not in this course");
         if (service.rosters().lecturersOf(course).equals(List.of(user)))
-            throw call.refuse(409, "a course needs a lecturer; invite another lecturer first, or delete the course");
+            throw call.refuse(
+                    409,
+                    Message.of(
+                            "member.last-lecturer",
+                            "a course needs a lecturer; invite another lecturer first, or delete the course"));
         service.remove(course, user, call);
         return Answer.empty(204);
     }

@@ -16,6 +16,7 @@ import org.carrel.domain.access.CourseAction;
 import org.carrel.domain.access.CourseRole;
 import org.carrel.domain.app.App;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
@@ -154,7 +155,10 @@ public record Rosters(
         call.recheckWith(who -> allows(who, call.pathParameter("id"), action));
         return find(call.pathParameter("id"))
                 .filter(it -> allows(call.caller(), it.id(), action))
-                .orElseThrow(
-                        () -> call.refuse(404, "course not found, or your role in the course does not allow this"));
+                .orElseThrow(() -> call.refuse(
+                        404,
+                        Message.of(
+                                "course.not-allowed",
+                                "course not found, or your role in the course does not allow this")));
     }
 }

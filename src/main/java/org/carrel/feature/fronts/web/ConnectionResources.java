@@ -14,6 +14,7 @@ import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.Views;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.fronts.service.FrontConnectionList;
 import org.carrel.feature.fronts.service.NodeConnections;
 import org.carrel.web.rest.ApiCall;
@@ -86,7 +87,7 @@ public record ConnectionResources(Nodes nodes, Views views, Audit audit) {
             boolean found = nodes.at(new NodeName(parts.group(1)))
                     .api(NodeConnections.class)
                     .endConnection(Long.parseLong(parts.group(2)));
-            if (!found) throw apiCall.refuse(404, "the connection has already closed");
+            if (!found) throw apiCall.refuse(404, Message.of("connection.closed", "the connection has already closed"));
         } catch (IOException unreachable) {
             throw apiCall.refuse(503, "could not close the connection on its node: " + unreachable.getMessage());
         }

@@ -219,7 +219,8 @@ record ScheduleResources(Publishing publishing, Schedules schedules, RunCluster 
     private Answer deleteOutput(ApiCall call) throws PublishRefusal, IOException {
         PublishedApp app = findChangeable(call);
         Run run = findRun(call, app);
-        if (run.isRunning()) throw call.refuse(409, "the run is still in progress; stop it instead");
+        if (run.isRunning())
+            throw call.refuse(409, Message.of("run.stop-first", "the run is still in progress; stop it instead"));
         if (run.output().isPresent()) {
             schedules.runs().deleteOutput(app.guid(), run);
             publishing.auditChange(caller(call), app, "deleted-output", run.id());

@@ -101,7 +101,10 @@ record Schedules(
         } catch (IOException unsaved) {
             throw new PublishRefusal(
                     507,
-                    "could not save the run, probably because the server's disk is full; contact an administrator");
+                    Message.of(
+                            "run.not-saved",
+                            "could not save the run, probably because the server's disk is full; contact"
+                                    + " an administrator"));
         }
     }
 

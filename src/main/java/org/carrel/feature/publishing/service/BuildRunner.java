@@ -212,7 +212,10 @@ public final class BuildRunner implements AutoCloseable {
         if (permits.availablePermits() == 0) context.log().info("Waiting for other builds on this server to finish.");
         if (!permits.tryAcquire(parts.rules().buildTimeout().toMillis(), TimeUnit.MILLISECONDS))
             throw new PublishRefusal(
-                    503, "the build timed out while waiting for other builds to finish; publish again later");
+                    503,
+                    Message.of(
+                            "publish.queue-timeout",
+                            "the build timed out while waiting for other builds to finish; publish again later"));
 
         try {
             parts.archives().fetch(context.bundle());

@@ -96,7 +96,10 @@ final class BundleArchive {
             case DISK_FULL ->
                 new PublishRefusal(
                         507,
-                        "the server does not have enough disk space for the app's files; contact an administrator");
+                        Message.of(
+                                "publish.no-disk-space",
+                                "the server does not have enough disk space for the app's files; contact an"
+                                        + " administrator"));
         };
     }
 }

@@ -129,8 +129,11 @@ public record PublishedApps(
         return shared.awaitPresent(() -> named(managed(who), name))
                 .orElseThrow(() -> who.callingItem()
                         .map(items::notWritable)
-                        .orElseGet(() ->
-                                new PublishRefusal(404, "the app does not exist, or you are not one of its owners")));
+                        .orElseGet(() -> new PublishRefusal(
+                                404,
+                                Message.of(
+                                        "publish.not-found",
+                                        "the app does not exist, or you are not one of its owners"))));
     }
 
     private static Optional<PublishedApp> named(List<PublishedApp> apps, String name) {
@@ -156,7 +159,10 @@ public record PublishedApps(
         PublishedApp app = findChangeable(actor, name);
         if (app.owners().contains(actor.who().user())) return app;
         throw new PublishRefusal(
-                403, "only the app's owners can do this; you can add yourself as an owner on the app's page");
+                403,
+                Message.of(
+                        "publish.owners-only",
+                        "only the app's owners can do this; you can add yourself as an owner on the" + " app's page"));
     }
 
     /// Like [#findChangeable], but also accepts a content key for the pins that it may write.
@@ -364,8 +370,10 @@ public record PublishedApps(
         PublishedApp found = findWritable(actor, app);
         if (description.length() > AppLabels.MAX_DESCRIPTION_LENGTH
                 || description.chars().anyMatch(Character::isISOControl))
-            throw PublishRefusal.badRequest(
-                    "a description must be one line of at most " + AppLabels.MAX_DESCRIPTION_LENGTH + " characters");
+            throw PublishRefusal.badRequest(Message.of(
+                    "publish.invalid-description",
+                    "a description must be one line of at most {limit} characters",
+                    AppLabels.MAX_DESCRIPTION_LENGTH));
         if (description.equals(found.description())) return found;
         PublishedApp changed = shared.change(found, known -> known.withDescription(description, store().writer()));
         auditChange(actor, changed, "description", description);
@@ -383,7 +391,11 @@ public record PublishedApps(
                 .orElseThrow(() -> new PublishRefusal(404, "session not found for this app"));
         if (sessions.stop(session.id(), new End.Stopped(actor.who().user().value()))
                 .isEmpty())
-            throw new PublishRefusal(503, "could not stop the session because its node is not responding");
+            throw new PublishRefusal(
+                    503,
+                    Message.of(
+                            "publish.stop-unreachable",
+                            "could not stop the session because its node is not responding"));
         audit(actor, Audit.EventType.SESSION_STOP, found, "session", id);
     }
 
