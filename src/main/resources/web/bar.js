@@ -15,6 +15,7 @@
   const NEW_END_MS = 30000; // a machine works it out when it next looks at its sessions
   const FRAMED = window.top !== window; // it signs in by itself, and can't show the portal
   const NEW_TAB = { target: "_blank", rel: "noopener" };
+  const folder = new URLSearchParams(location.search).get("carrel-folder"); // Read before the editor changes the URL.
   let words = {};
   let inWords; // what the server says in English
   let state;
@@ -80,6 +81,7 @@
     document.addEventListener("visibilitychange", sign);
     sign();
     setInterval(tick, 1000);
+    if (folder) import(new URL("web/editorfolder.js", base)).then((it) => it.openFolder(state.kind, folder, new URL("..", base))).catch(() => tell(t("no-folder", { folder })));
     await follow();
   }
 

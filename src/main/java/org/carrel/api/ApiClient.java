@@ -98,10 +98,14 @@ public final class ApiClient {
 
     /// Sends a file as the body of a POST request.
     public <T> T postFile(String path, String mediaType, byte[] file, Class<T> type) throws IOException {
+        return Json.readResponse(postFile(path, mediaType, file), type);
+    }
+
+    /// Sends a file, and returns the response's body, which may be empty.
+    public byte[] postFile(String path, String mediaType, byte[] file) throws IOException {
         List<String> headers = headers("application/json");
         headers.add("Content-Type: " + mediaType);
-        return Json.readResponse(
-                responseBody(HttpExchange.send(address, tls, "POST", path, headers, file, UPLOAD_TIMEOUT)), type);
+        return responseBody(HttpExchange.send(address, tls, "POST", path, headers, file, UPLOAD_TIMEOUT));
     }
 
     /// Streams a request body that is too large to hold in memory.

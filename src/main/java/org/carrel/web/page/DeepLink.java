@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.base.http.Request;
 import org.carrel.base.http.RequestId;
+import org.carrel.domain.app.App;
 import org.carrel.domain.route.SafePath;
 import org.carrel.web.rest.QueueTickets;
 
@@ -44,6 +45,9 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
     /// The name of the queue ticket parameter in earlier versions.
     private static final String LEGACY_TICKET = "ticket";
 
+    /// The kinds of app in which the toolbar can open a folder (`editorfolder.js`).
+    private static final Set<String> EDITORS = Set.of("jupyter", "rstudio", "vscode");
+
     public DeepLink {
         parameters = List.copyOf(parameters);
     }
@@ -56,6 +60,18 @@ public record DeepLink(List<String> parameters, boolean passesWholeQuery) {
         boolean namesPage = parameters.stream().map(DeepLink::name).anyMatch(CARREL_TO::equals);
         boolean isInput = isBookmark(query) && parameters.stream().anyMatch(INPUT_NAMED_TO.asMatchPredicate());
         return new DeepLink(parameters, passesWholeQuery || namesPage || isInput);
+    }
+
+    /// Returns the link that opens a folder in the user's session of the app (docs/adr/0119).
+    /// @param folder relative to the user's home
+    /// @return empty unless the app is an editor that works in the user's home
+    public static Optional<String> toFolder(App app, String folder) {
+        boolean isInHome = app.storage().isEmpty()
+                && app.service().isEmpty()
+                && app.where().files().orElse(true);
+        return isInHome && EDITORS.contains(app.kind().value())
+                ? Optional.of("/app/" + app.id() + "?carrel-folder=" + PortalLinks.encoded(folder))
+                : Optional.empty();
     }
 
     /// Whether the query is a Shiny bookmark.

@@ -147,7 +147,7 @@ final class ClassServer implements AutoCloseable {
         return sitting;
     }
 
-    private static String link(Editor editor, Origin origin) {
+    static String link(Editor editor, Origin origin) {
         return "http://" + origin.host + ":" + PORT + "/app/" + editor.app;
     }
 

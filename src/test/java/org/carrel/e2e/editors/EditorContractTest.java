@@ -2,6 +2,7 @@ package org.carrel.e2e.editors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdlePolicy;
 import org.carrel.support.Needs;
 import org.carrel.support.tier.LongScenario;
+import org.carrel.web.page.PortalLinks;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -215,6 +217,34 @@ record EditorContractTest(Editor editor, Origin origin) {
                 .id();
         server.awaitEnd(id);
         assertThat(user.text("/api/v1/sessions/" + id + "/logs")).contains("mistyped");
+    }
+
+    @Test
+    @Order(9)
+    void a_link_opens_a_folder_in_a_new_and_in_a_running_session() throws Exception {
+        String user = "link." + userOf(editor, origin);
+        server.enroll(List.of(user));
+        String plain = "Cours d'été/R & C++ #1, 100%";
+        for (String file : List.of(plain + "/first.txt", "project/second.txt", "project/week.Rproj"))
+            server.apiOf(user)
+                    .postFile(
+                            "/api/v1/files/content?path=" + PortalLinks.encoded(file),
+                            "application/octet-stream",
+                            "Version: 1.0\n".getBytes(StandardCharsets.UTF_8));
+        try (Sitting linked = server.open(user, editor, origin, "?carrel-folder=" + PortalLinks.encoded(plain))) {
+            linked.awaitText("first.txt");
+            if (editor == Editor.RSTUDIO) assertThat(linked.evaluate("getwd()")).endsWith(plain);
+
+            linked.page.navigate(ClassServer.link(editor, origin) + "?carrel-folder=project");
+            linked.awaitText("second.txt");
+            assertThat(linked.page.url()).contains(linked.id);
+            if (editor == Editor.RSTUDIO)
+                assertThat(linked.evaluate(".rs.api.getActiveProject()")).endsWith("/project");
+
+            linked.page.navigate(ClassServer.link(editor, origin) + "?carrel-folder=deleted");
+            linked.awaitText(editor == Editor.VSCODE ? "does not exist" : "Could not open the folder");
+            server.stop(linked.id);
+        }
     }
 
     @Test

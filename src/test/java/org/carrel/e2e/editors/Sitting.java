@@ -139,6 +139,15 @@ public final class Sitting implements AutoCloseable {
                         .textContent());
     }
 
+    void awaitText(String text) throws Exception {
+        await(
+                "the page shows " + text,
+                () -> page.getByText(text)
+                                .filter(new Locator.FilterOptions().setVisible(true))
+                                .count()
+                        > 0);
+    }
+
     private String read(Path result, String what) throws Exception {
         await(
                 "the result of " + what,
