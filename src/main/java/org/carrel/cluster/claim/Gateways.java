@@ -39,7 +39,11 @@ public record Gateways(NodeName local, BooleanSupplier isGateway, Views views) {
 
     /// Returns whether every responding member has reported its roles. Until then, [#reachable] may lack a gateway.
     public boolean knowsAllRoles() {
-        return views.current().others().values().stream()
+        return knowsAllRoles(views.current());
+    }
+
+    public static boolean knowsAllRoles(View view) {
+        return view.others().values().stream()
                 .allMatch(it -> it.hint().isPresent() || it.state() == OtherNode.State.UNREACHABLE);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The versions of a pin whose owners chose how many versions to keep (ADR 115).
+/// The versions of a pin whose owners chose how many versions to keep, or deleted one (ADR 115).
 /// @param minNumber versions with a lower number have expired. It never falls, because their files may be gone
 /// @param versions newest first
 /// @param deleted the IDs of those `versions` that were deleted. [DeletedVersions] may forget them before they expire

@@ -94,6 +94,10 @@ public final class PinRetention {
 
     void release(PublishedApp pin, AppVersion deleted, DeletedVersions all) throws PublishRefusal {
         uses.release(pin, deleted, _ -> true);
+        // Only the copies remember a deletion for as long as the version exists.
+        newest.enforce(
+                pin.guid(),
+                known -> known.orElseGet(() -> KeptVersions.NONE.keeping(KeptVersions.MAX_VERSIONS, pin.history())));
         deleteCopies(pin, deleted, all);
     }
 

@@ -23,6 +23,7 @@ import org.carrel.base.archive.ArchiveStore;
 import org.carrel.base.audit.Audit;
 import org.carrel.cluster.claim.Gateways;
 import org.carrel.cluster.content.SharedContent;
+import org.carrel.cluster.view.View;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.session.End;
@@ -439,9 +440,11 @@ public record PublishedApps(
 
     /// Old gateways show a pin in a session, where the scripts that an item wrote would run on the portal's origin.
     private void requireSandboxedPins(Actor actor) throws PublishRefusal {
-        if (actor.isItem()
-                && policy.pathMode()
-                && Gateways.includeOlderVersion(shared.others().view()))
+        if (!actor.isItem() || !policy.pathMode()) return;
+        View cluster = shared.awaitPresent(
+                        () -> Optional.of(shared.others().view()).filter(Gateways::knowsAllRoles))
+                .orElseThrow(() -> new PublishRefusal(503, "a node is still joining; write the pin again in a moment"));
+        if (Gateways.includeOlderVersion(cluster))
             throw new PublishRefusal(
                     403,
                     "in path mode, the key of published content cannot write pins while a gateway runs"

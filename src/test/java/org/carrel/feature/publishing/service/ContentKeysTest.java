@@ -331,6 +331,9 @@ class ContentKeysTest {
         item = new Publishing.Actor(Principal.ofItem(publish(ADA, "tides", CODE)), ADA.head());
         String pin = publish(item, "cars", PIN);
         OptionalInt uploaded = upload(item, pin, PIN);
+        lab.node(2).hasReported = false;
+        if (pathMode) assertThatThrownBy(() -> upload(item, pin, PIN)).hasMessageContaining("still joining");
+        lab.node(2).hasReported = true;
         lab.node(2).isOld = true;
         if (pathMode) {
             assertRefused(() -> upload(item, pin, PIN));

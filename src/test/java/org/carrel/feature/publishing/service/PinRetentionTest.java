@@ -117,7 +117,6 @@ class PinRetentionTest {
 
     @Test
     void a_deleted_version_does_not_return_after_many_other_deletions() throws Exception {
-        keep(5);
         write(3);
         publishing().deletePinVersion(ADA, pin, first.id());
         for (int i = 0; i < 100; i++) {

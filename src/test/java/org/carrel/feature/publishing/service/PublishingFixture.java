@@ -198,6 +198,7 @@ final class PublishingFixture implements AutoCloseable {
 
         volatile boolean hasEngine;
         volatile boolean isOld;
+        volatile boolean hasReported = true;
         volatile Optional<String> objection = Optional.empty();
         private final Deployments deployments;
         private final Loop changes;
@@ -342,13 +343,24 @@ final class PublishingFixture implements AutoCloseable {
         public View current() {
             Map<NodeName, OtherNode> others = new HashMap<>();
             for (Machine one : machines)
-                if (one.number != number) others.put(one.asOtherNode().name(), one.asOtherNode());
+                if (one.number != number) others.put(one.asOtherNode().name(), one.asSeenByOthers());
             return new View(
                     0,
                     agent.current().sessions(),
                     Map.of(),
                     List.of(asOtherNode().hint().orElseThrow().facts()),
                     others);
+        }
+
+        private OtherNode asSeenByOthers() {
+            OtherNode it = asOtherNode();
+            return new OtherNode(
+                    it.id(),
+                    it.name(),
+                    it.address(),
+                    it.state(),
+                    it.phi(),
+                    it.hint().filter(_ -> hasReported));
         }
 
         private OtherNode asOtherNode() {
