@@ -1,4 +1,5 @@
 // The REST interface, as pages use it.
+import { whileLoading } from "./loading.js";
 import { skew, t } from "./words.js";
 
 const ROOT = "/api/v1";
@@ -64,6 +65,11 @@ export async function me() {
 
 /** @param {number[]} expected refusals for which the caller has a way on: they are thrown too, but browsers don't log them */
 export async function get(path, ...expected) {
+  return whileLoading(poll(path, ...expected));
+}
+
+/** Like `get`, but without the loading indicator, for a request that the server holds until it has news. */
+export async function poll(path, ...expected) {
   return (await call("GET", path, expected)).json();
 }
 
@@ -72,7 +78,7 @@ export async function list(path) {
 }
 
 export async function text(path, ...expected) {
-  return (await call("GET", path, expected)).text();
+  return whileLoading(call("GET", path, expected).then((answer) => answer.text()));
 }
 
 export async function post(path, body = {}) {

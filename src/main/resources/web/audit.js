@@ -1,11 +1,11 @@
 // The audit log of all machines, for administrators.
 import { facts, list } from "./api.js";
 import { h } from "./dom.js";
-import { frame, say } from "./frame.js";
-import { asked, cellOf, dayField, pastTable, userField } from "./recordtable.js";
+import { frame } from "./frame.js";
+import { asked, dayField, recordsPage, userField } from "./records.js";
 import { said } from "./said.js";
 import { whose } from "./whose.js";
-import { at, has, n, t } from "./words.js";
+import { at, has, t } from "./words.js";
 
 /** @typedef {{ time: string, node: string, what: string, who?: string, outcome: string, reasonMessage?: import("./translate.js").Message, more: Record<string, string> }} Entry */
 
@@ -28,7 +28,7 @@ const ITSELF = /^_(warm|shared|service|app)\./;
 /** The components that stop sessions. In other events, these are user names. */
 const ENDERS = /^(culler$|carrel$|this node:|the end of )/;
 
-/** @type {import("./recordtable.js").Words} */
+/** @type {import("./records.js").Words} */
 const word = (name, values) => t(`audit.${name}`, values);
 const main = frame({ me: facts().me });
 main.classList.add("audit");
@@ -43,45 +43,27 @@ const kind = h(
     h("optgroup", { label: t(`audit.kind.${name}`) }, option(events.join(), t("audit.all-of", { kind: t(`audit.kind.${name}`) })), ...events.map((what) => option(what, t(`audit.event.${what}`)))),
   ),
 );
-const older = h("p", { hidden: true }, h("button.plain", { type: "button", onclick: showOlder }, t("audit.older")));
-const table = pastTable(main, "/audit", {
+recordsPage(main, "/audit", {
   word,
   fields: [userField(), kind, dayField()],
-  show(found) {
-    older.hidden = !found.older;
-    say(n("audit.count", found.items.length));
-    return { columns: ["when", "who", "what", "subject", "where", "details"], rows: found.items.map(row) };
+  table: {
+    columns: [
+      { id: "when", label: word("when"), cell: ({ time }) => h("time", { datetime: time }, at(time)) },
+      { id: "who", label: word("who"), cell: whoDid },
+      { id: "what", label: word("what"), header: true, cell: (entry) => [eventOf(entry), outcomeOf(entry)] },
+      { id: "subject", label: word("subject"), cell: subjectOf },
+      { id: "where", label: word("where"), cell: ({ node, more }) => [node, more.from && h("span.soft", {}, " ", t("audit.from", { address: more.from }))] },
+      { id: "details", label: word("details"), cell: detailsOf },
+    ],
   },
 });
-main.append(older);
-
-/** Moves the keyboard focus to the first new row. */
-async function showOlder() {
-  const count = table.body.children.length;
-  await table.more();
-  (table.body.children[count] ?? table.body.lastElementChild)?.querySelector("summary")?.focus();
-}
 
 /** @param {Entry} entry */
-function row(entry) {
-  const { time, node, what, who, outcome, more } = entry;
-  const cell = cellOf.bind(null, word);
-  const event = eventOf(entry);
-  const subject = subjectOf(entry);
+function detailsOf(entry) {
+  const { time, what, who, outcome, more } = entry;
   const written = Object.entries({ time, what, who, outcome, ...more }).filter(([, value]) => value);
-  return h(
-    "tr",
-    { key: `${time} ${node} ${what} ${who}` },
-    cell("when", h("time", { datetime: time }, at(time))),
-    cell("who", whoDid(entry)),
-    h("th", { scope: "row", class: "c-what" }, event, outcomeOf(entry)),
-    cell("subject", ...subject),
-    cell("where", node, more.from && h("span.soft", {}, " ", t("audit.from", { address: more.from }))),
-    cell(
-      "details",
-      h("details", {}, h("summary", { "aria-label": `${t("audit.details")}: ${event}, ${at(time)}` }, t("audit.details")), h("pre", { lang: "en" }, written.map((pair) => pair.join(": ").replaceAll("\n", "\\n")).join("\n"))),
-    ),
-  );
+  const summary = h("summary", { "aria-label": `${t("audit.details")}: ${eventOf(entry)}, ${at(time)}` }, t("audit.details"));
+  return h("details", {}, summary, h("pre", { lang: "en" }, written.map((pair) => pair.join(": ").replaceAll("\n", "\\n")).join("\n")));
 }
 
 /**

@@ -1,5 +1,5 @@
 // Shows the live log of a build.
-import { get, Trouble } from "./api.js";
+import { poll, Trouble } from "./api.js";
 import { fill, h } from "./dom.js";
 import { said } from "./said.js";
 import { at, t } from "./words.js";
@@ -47,7 +47,7 @@ export function buildLog({ path, title, field }, ended) {
    */
   async function read(deployment, turn) {
     for (let first = 0; turn === turns; ) {
-      const answer = await get(`${path(deployment)}?first=${first}&wait=${WAIT_SECONDS}`, 404).catch((trouble) => trouble);
+      const answer = await poll(`${path(deployment)}?first=${first}&wait=${WAIT_SECONDS}`, 404).catch((trouble) => trouble);
       if (turn !== turns || (answer instanceof Trouble && answer.status === 404)) return;
       if (answer instanceof Error) {
         await new Promise((go) => setTimeout(go, AGAIN_MS));

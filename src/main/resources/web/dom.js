@@ -3,6 +3,7 @@
 
 const SVG = "http://www.w3.org/2000/svg";
 const HANDLERS = ["onclick", "onsubmit", "oninput", "onchange", "onkeydown"];
+let slots = 0;
 
 /**
  * @param {string} tag `p`, or with classes `p.soft.small`
@@ -41,6 +42,7 @@ export function morph(from, to) {
     if (from.data !== to.data) from.data = to.data;
     return from;
   }
+  if (to.isSlot && !to.firstChild) return from;
   attributes(from, to);
   for (const handler of HANDLERS) from[handler] = to[handler];
   children(from, to);
@@ -52,6 +54,16 @@ export function fill(container, ...nodes) {
   const wanted = container.cloneNode(false);
   wanted.append(...nodes.flat(3).filter((node) => node != null && node !== false));
   children(container, wanted);
+}
+
+/** Stands for an element that has its own state, such as a table, in a tree that `fill` redraws. */
+export function keep(element) {
+  element.dataset.key ??= `kept ${++slots}`;
+  const slot = Object.assign(h("div", { key: `slot ${keyOf(element)}` }), { isSlot: true });
+  // `morph` discards the new slot if the previous one is still in its place.
+  if (element.isConnected) queueMicrotask(() => slot.isConnected && slot.append(element));
+  else slot.append(element);
+  return slot;
 }
 
 function attributes(from, to) {

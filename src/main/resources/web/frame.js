@@ -2,6 +2,7 @@
 import { mark, sign } from "./art.js";
 import { facts, remember, signOut, stillIn } from "./api.js";
 import { fill, h } from "./dom.js";
+import { loadingIndicator } from "./loading.js";
 import { tabRows, userMenu } from "./navigation.js";
 import { tell, when } from "./signed.js";
 import { t } from "./words.js";
@@ -25,7 +26,7 @@ export function frame({ me, under = location.pathname, wide = true, portalUrl = 
   const [mainTabs, adminTabs] = me ? tabRows(under) : [];
   document.body.replaceChildren(
     h("a.skip", { href: "#main" }, t("frame.skip")),
-    h("header.head", {}, h("div.head-row", {}, home(portalUrl), mainTabs, choices(me)), adminTabs),
+    h("header.head", {}, h("div.head-row", {}, home(portalUrl), mainTabs, choices(me)), adminTabs, loadingIndicator),
     inTheClear(),
     notices(),
     main,

@@ -14,6 +14,14 @@ export function ownersWords(session) {
   return isWarm(session) ? t("admin.warm") : isShared(session) ? t("admin.shared") : "";
 }
 
+/**
+ * Returns the text that `whose` shows, for sorting and filtering.
+ * @param {Session} session
+ */
+export function ownerLabel(session) {
+  return ownersWords(session) || personName(session.owner, session.ownerName);
+}
+
 /** @param {Session} session */
 export function whose(session) {
   const words = ownersWords(session);

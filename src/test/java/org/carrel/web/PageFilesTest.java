@@ -20,6 +20,7 @@ class PageFilesTest {
     private static final Pattern FILE_NAME = Pattern.compile("([\\w.-]+\\.(?:js|css))[\"'`]");
     private static final Pattern EXTERNAL_URL = Pattern.compile("(?:https?:)?//[a-z0-9.-]+\\.[a-z]{2,}[^\\s\"']*");
     private static final Pattern SCRIPT = Pattern.compile("<script([^>]*)>(.*?)</script>", Pattern.DOTALL);
+    private static final Set<String> TABLE_FILES = Set.of("table.js", "tablemodel.js", "tablerows.js", "table.css");
 
     @Test
     void no_page_has_inline_script_or_style() {
@@ -114,10 +115,21 @@ class PageFilesTest {
             Set<String> loaded = new TreeSet<>(Set.of(page));
             for (MatchResult named :
                     REFERENCE.matcher(WebFiles.read(page)).results().toList()) load(named.group(1), loaded);
-            long bytes = 0;
-            for (String file : loaded) bytes += WebFiles.served(file).length;
-            assertThat(bytes).as(page + ", uncompressed, with " + loaded).isLessThan(65_000);
+            loaded.removeAll(TABLE_FILES);
+            assertThat(sizeOf(loaded))
+                    .as(page + ", uncompressed, with " + loaded)
+                    .isLessThan(65_000);
         }
+    }
+
+    /// Most pages share these files, so a browser fetches them once (ADR 118).
+    @Test
+    void the_table_component_has_its_own_size_budget() {
+        assertThat(sizeOf(TABLE_FILES)).isLessThan(20_000);
+    }
+
+    private static long sizeOf(Set<String> files) {
+        return files.stream().mapToLong(file -> WebFiles.served(file).length).sum();
     }
 
     @Test

@@ -52,6 +52,7 @@ import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
+import org.carrel.support.Tables;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -421,7 +422,7 @@ class PagesInBrowserTest {
         page.waitForRequest(
                 asked -> asked.url().contains("/api/v1/history?app=faithful&all=true"),
                 () -> page.navigate(portal.url("/history?app=faithful")));
-        assertThat(page.locator("tbody th")).hasText(new String[] {"ada", "anonymous visitor"});
+        assertThat(Tables.column(page, "owner")).hasText(new String[] {"ada", "anonymous visitor"});
         // Only the manager's own session has a log button.
         assertThat(page.locator("tbody button")).hasCount(1);
     }
@@ -434,10 +435,10 @@ class PagesInBrowserTest {
         });
         assertThat(page.locator("td.c-subject").first()).containsText("Text: <b>long");
         assertThat(page.locator("td.c-who").first()).hasText("carrel");
-        page.getByText("Show older entries").press("Enter");
-        assertThat(page.locator("tbody tr").nth(3).locator("summary")).isFocused();
+        button("Next").press("Enter");
+        assertThat(page.locator("tbody tr").nth(3)).isFocused();
         assertThat(page.locator("tbody th").last()).hasText("of-a-newer-version");
-        assertThat(page.getByText("Show older entries")).isHidden();
+        assertThat(button("Next")).isHidden();
         assertThat(page.locator(".attention")).containsText("Entries from n3 are not shown");
 
         page.locator("[name=user]").fill(" Ada");
