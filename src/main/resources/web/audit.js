@@ -43,16 +43,26 @@ const kind = h(
     h("optgroup", { label: t(`audit.kind.${name}`) }, option(events.join(), t("audit.all-of", { kind: t(`audit.kind.${name}`) })), ...events.map((what) => option(what, t(`audit.event.${what}`)))),
   ),
 );
+const user = userField();
+const days = ["from", "to"].map(dayField);
+// A link to one day selects that day as the range.
+for (const day of days) day.value = asked.get("day") ?? day.value;
+const download = h("a.button.plain", { hidden: true, download: "" }, word("export"));
 recordsPage(main, "/audit", {
   word,
-  fields: [userField(), kind, dayField()],
+  fields: [user, kind, ...days],
+  controls: [user, kind, ...days.map((day) => h("label", {}, t(`history.${day.name}`), day)), download],
+  loaded({ items }) {
+    download.href = `/api/v1/audit/export${location.search}`;
+    download.hidden = items.length === 0;
+  },
   table: {
     columns: [
-      { id: "when", label: word("when"), cell: ({ time }) => h("time", { datetime: time }, at(time)) },
-      { id: "who", label: word("who"), cell: whoDid },
-      { id: "what", label: word("what"), header: true, cell: (entry) => [eventOf(entry), outcomeOf(entry)] },
+      { id: "when", label: word("when"), value: ({ time }) => Date.parse(time), descending: true, cell: ({ time }) => h("time", { datetime: time }, at(time)) },
+      { id: "who", label: word("who"), value: ({ who }) => who, cell: whoDid },
+      { id: "what", label: word("what"), header: true, value: eventOf, cell: (entry) => [eventOf(entry), outcomeOf(entry)] },
       { id: "subject", label: word("subject"), cell: subjectOf },
-      { id: "where", label: word("where"), cell: ({ node, more }) => [node, more.from && h("span.soft", {}, " ", t("audit.from", { address: more.from }))] },
+      { id: "where", label: word("where"), value: ({ node }) => node, cell: ({ node, more }) => [node, more.from && h("span.soft", {}, " ", t("audit.from", { address: more.from }))] },
       { id: "details", label: word("details"), cell: detailsOf },
     ],
   },
@@ -67,18 +77,19 @@ function detailsOf(entry) {
 }
 
 /**
- * Some event types also record the opposite action. An unknown type from a newer node is shown untranslated.
+ * Some event types record several actions. An unknown type from a newer node is shown untranslated.
  * @param {Entry} entry
  */
 function eventOf({ what, outcome, more }) {
   const isUndone = UNDONE.includes(outcome) || more.text === "" || more.plan === "";
-  return [isUndone && `audit.undone.${what}`, `audit.event.${what}`].map((key) => key && has(key) && t(key)).find(Boolean) ?? what;
+  const action = (more.action ?? more.change ?? "").replaceAll(" ", "-");
+  return [`audit.action.${what}.${action}`, isUndone && `audit.undone.${what}`, `audit.event.${what}`].map((key) => key && has(key) && t(key)).find(Boolean) ?? what;
 }
 
 /** @param {Entry} entry */
-function whoDid({ what, who }) {
+function whoDid({ what, who, more }) {
   const isItself = who ? ITSELF.test(who) || (what === "session-ended" && ENDERS.test(who)) : what === "settings-read";
-  if (isItself) return h("span.soft", {}, t("audit.itself"));
+  if (isItself || (what === "course" && who === "collector" && !more.request)) return h("span.soft", {}, t("audit.itself"));
   return who ? person(who) : "–";
 }
 
@@ -102,6 +113,7 @@ function outcomeOf({ what, outcome, reasonMessage }) {
  */
 function subjectOf({ who, more }) {
   return Object.entries(more)
+    .filter(([name]) => name !== "plan" || !more["course-title"])
     .filter(([name, value]) => has(`audit.field.${name}`) && !["", "[]", "{}"].includes(value) && !(name === "owner" && value === who && !ITSELF.test(who)))
     .map(([name, value]) => h("p", {}, h("span.soft", {}, t(`audit.field.${name}`)), " ", valueOf(name, value)));
 }

@@ -32,11 +32,12 @@ function field(name, attributes) {
  * @param {object} parts
  * @param {Words} parts.word
  * @param {HTMLInputElement[]} parts.fields named after the query parameters
+ * @param {HTMLElement[]} [parts.controls] the fields with labels or buttons around them
  * @param {Record<string, string>} [parts.always] fixed parameters
  * @param {Omit<import("./table.js").Options, "label" | "key">} parts.table
  * @param {(found: Found) => void} [parts.loaded] called before the records are shown
  */
-export function recordsPage(main, path, { word, fields, always = {}, table: options, loaded }) {
+export function recordsPage(main, path, { word, fields, controls = fields, always = {}, table: options, loaded }) {
   const missing = h("p.sheet.attention", { hidden: true });
   const table = dataTable({ ...options, label: word("title"), key: (record) => record.rowKey, empty: word("none"), more: async () => shown.older && load(shown) });
   let wanted = new URLSearchParams();
@@ -70,7 +71,7 @@ export function recordsPage(main, path, { word, fields, always = {}, table: opti
 
   nameTab(word("title"));
   main.append(
-    h("div.section-head", {}, h("h1", {}, word("title")), h("div.row.choose", { onchange: search }, ...fields)),
+    h("div.section-head", {}, h("h1", {}, word("title")), h("div.row.choose", { onchange: search }, ...controls)),
     h("p.soft", {}, word("about")),
     zoneHint(),
     missing,

@@ -437,6 +437,7 @@ class PagesInBrowserTest {
         assertThat(page.locator("td.c-who").first()).hasText("carrel");
         button("Next").press("Enter");
         assertThat(page.locator("tbody tr").nth(3)).isFocused();
+        assertThat(page.locator("tbody tr").nth(3)).containsText("Students’ work downloadedAssignment: Week 1");
         assertThat(page.locator("tbody th").last()).hasText("of-a-newer-version");
         assertThat(button("Next")).isHidden();
         assertThat(page.locator(".attention")).containsText("Entries from n3 are not shown");
@@ -446,6 +447,9 @@ class PagesInBrowserTest {
                 asked -> asked.url().endsWith("/api/v1/audit?user=ada"),
                 () -> page.keyboard().press("Enter"));
         assertThat(page.locator("tbody tr")).hasCount(3);
+        page.locator("[name=from]").fill("2026-12-01");
+        assertThat(page.getByText("Export as CSV"))
+                .hasAttribute("href", "/api/v1/audit/export?user=ada&from=2026-12-01");
     }
 
     @Test

@@ -331,8 +331,17 @@ final class PortalSampleData {
     AuditInfo audit(boolean older) {
         if (older)
             return new AuditInfo(
-                    List.of(new AuditEntryInfo(
-                            now.minusSeconds(90), "n1", "of-a-newer-version", "ben", "ok", Map.of(), null)),
+                    List.of(
+                            new AuditEntryInfo(
+                                    now.minusSeconds(80),
+                                    "n1",
+                                    "course",
+                                    "ada",
+                                    "ok",
+                                    Map.of("change", "download-work", "assignment-title", "Week 1"),
+                                    null),
+                            new AuditEntryInfo(
+                                    now.minusSeconds(90), "n1", "of-a-newer-version", "ben", "ok", Map.of(), null)),
                     null,
                     List.of());
         return new AuditInfo(
