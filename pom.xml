@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.carrel</groupId>
   <artifactId>carrel</artifactId>
-  <version>0.15.0</version>
+  <version>0.16.0</version>
   <name>Carrel</name>
   <description>Turns ordinary machines into a library of desks for people who work with R and Python.</description>
   <licenses>
