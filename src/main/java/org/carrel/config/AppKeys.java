@@ -110,7 +110,7 @@ public final class AppKeys {
             .help("The [labels](config.md#node) that a node must have to run the app, such as `{gpu: a100}`.");
     static final Setting<Map<String, String>> ENV = APPS.declare("env", mapOf(text()))
             .help("Environment variables for the app's sessions, such as `{LANG: de_DE.UTF-8}`. Do not put"
-                    + " passwords in `env`, because other users could read the passwords in `/proc`.");
+                    + " passwords in `env`, unless the app's users may know them.");
     static final Setting<Optional<Duration>> RESUME_WINDOW = APPS.declare(
                     "resume-window", durationOrNever(App.MIN_RESUME_WINDOW, App.MAX_RESUME_WINDOW))
             .byDefault(App.DEFAULT_RESUME_WINDOW)

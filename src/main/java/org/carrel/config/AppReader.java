@@ -476,8 +476,8 @@ public final class AppReader {
             else if (SECRET.matcher(name).matches())
                 section.warning(
                         AppKeys.ENV,
-                        "contains " + name + ", which looks like a secret; environment variables can be"
-                                + " read in /proc, so they are not safe for secrets");
+                        "contains " + name + ", which looks like a secret; the app's users may be able to"
+                                + " read its environment variables");
         }
         return environment;
     }

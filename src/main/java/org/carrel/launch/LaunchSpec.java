@@ -10,8 +10,8 @@ import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.user.Owner;
 
-/// Describes a workload to launch. `argv` and `environment` must not contain secrets, because both are visible in
-/// /proc.
+/// Describes a workload to launch. Any user can read `argv` in /proc, and `environment` is part of the description of a
+/// container or a pod. Use `PrivateEnvironment` for secrets.
 /// @param argv the program and its arguments. No shell interprets them.
 /// @param directory the working directory, or an empty string for the session's own directory
 /// @param endpoint the address on which the workload must listen. For a Unix socket, the launcher creates a private

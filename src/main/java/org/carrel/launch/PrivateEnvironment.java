@@ -1,19 +1,18 @@
 package org.carrel.launch;
 
+import static org.carrel.launch.ShellScript.quote;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.carrel.domain.app.ContentKey;
 import org.carrel.domain.app.SecretValue;
 
-/// Hides a workload's environment variables and working directory from other users of the machine.
-///
-/// Normally, Carrel passes these values as arguments to wrapper programs, and anyone can read arguments in /proc. This
-/// class moves the values into files that only the session's user can read. Once the process runs, only its user and
-/// root can read its environment (proc(5)).
+/// Passes secret variables to a workload in startup files, which only the session's user can read. A launcher therefore
+/// never puts them on a command line, or into the description of a container or a pod. Once the process runs, only its
+/// user and root can read its environment (proc(5)).
 public final class PrivateEnvironment {
     private static final String SCRIPT = "start";
     /// The maximum number of characters in one file of environment variables. A launcher accepts at most 64 KiB per
@@ -22,18 +21,35 @@ public final class PrivateEnvironment {
 
     private PrivateEnvironment() {}
 
-    /// @param secrets additional variables. Variables with the same name in the specification take precedence
-    /// @param sessionDirectory the session's directory; see `LocalLauncher.directory`
+    /// Adds secrets to a workload that can run `/bin/sh`. The specification's own variables take precedence.
+    /// @param sessionDirectory the session's directory, as the workload sees it
+    public static LaunchSpec add(LaunchSpec spec, Map<String, SecretValue> secrets, Path sessionDirectory) {
+        Map<String, String> variables = reveal(secrets);
+        variables.keySet().removeAll(spec.environment().keySet());
+        return runAfter(ShellScript.exports(variables), spec, sessionDirectory, spec.environment(), spec.directory());
+    }
+
+    /// Works like [#add], but also hides the workload's own variables and its working directory.
     public static LaunchSpec wrap(LaunchSpec spec, Map<String, SecretValue> secrets, Path sessionDirectory) {
-        Map<String, String> variables = new TreeMap<>();
-        secrets.forEach((name, secret) -> variables.put(name, secret.value()));
+        Map<String, String> variables = reveal(secrets);
         variables.putAll(spec.environment());
         variables.putAll(ContentKey.proxyExemption(variables));
-        StringBuilder settings = new StringBuilder();
-        if (!spec.directory().isEmpty())
-            settings.append("cd ").append(quoted(spec.directory())).append(" || exit 98\n");
-        variables.forEach((name, value) ->
-                settings.append("export ").append(quoted(name + "=" + value)).append('\n'));
+        String enter = spec.directory().isEmpty() ? "" : "cd " + quote(spec.directory()) + " || exit 98\n";
+        return runAfter(enter + ShellScript.exports(variables), spec, sessionDirectory, Map.of(), "");
+    }
+
+    private static Map<String, String> reveal(Map<String, SecretValue> secrets) {
+        Map<String, String> variables = new HashMap<>();
+        secrets.forEach((name, secret) -> variables.put(name, secret.value()));
+        return variables;
+    }
+
+    private static LaunchSpec runAfter(
+            String settings,
+            LaunchSpec spec,
+            Path sessionDirectory,
+            Map<String, String> environment,
+            String directory) {
         Map<String, String> files = new HashMap<>(spec.files());
         List<String> parts = new ArrayList<>();
         for (int at = 0; at < settings.length(); ) {
@@ -41,10 +57,12 @@ public final class PrivateEnvironment {
             if (Character.isHighSurrogate(settings.charAt(end - 1))) end--;
             String name = "variables." + parts.size();
             files.put(name, settings.substring(at, end));
-            parts.add(quoted(sessionDirectory.resolve(name).toString()));
+            parts.add(sessionDirectory.resolve(name).toString());
             at = end;
         }
-        files.put(SCRIPT, "eval \"$(cat /dev/null " + String.join(" ", parts) + ")\"\nunset OLDPWD\nexec \"$@\"\n");
+        // The app's own PATH may lack `cat`.
+        files.put(
+                SCRIPT, "eval \"$(PATH=$PATH:/bin cat /dev/null " + quote(parts) + ")\"\nunset OLDPWD\nexec \"$@\"\n");
         List<String> argv = new ArrayList<>(
                 List.of("/bin/sh", sessionDirectory.resolve(SCRIPT).toString()));
         argv.addAll(spec.argv());
@@ -52,8 +70,8 @@ public final class PrivateEnvironment {
                 spec.id(),
                 spec.user(),
                 argv,
-                Map.of(),
-                "",
+                environment,
+                directory,
                 spec.endpoint(),
                 files,
                 spec.limits(),
@@ -63,11 +81,7 @@ public final class PrivateEnvironment {
                 spec.keepsFiles(),
                 spec.labels(),
                 spec.gpus(),
-                spec.engine());
-    }
-
-    /// Quotes a string for the shell. Source: POSIX, "Shell Command Language", 2.2.2.
-    private static String quoted(String text) {
-        return "'" + text.replace("'", "'\\''") + "'";
+                spec.engine(),
+                spec.folders());
     }
 }

@@ -491,7 +491,7 @@ class SettingsProblemsTest {
     void warns_about_secrets_in_session_variables() {
         assertThat(findings("apps: {a: {kind: web, env: {DB_PASSWORD: x, \"a b\": y}}}"))
                 .containsExactlyInAnyOrder(
-                        "carrel.yaml:1:28: warning: apps.a.env contains DB_PASSWORD, which looks like a secret; environment variables can be read in /proc, so they are not safe for secrets",
+                        "carrel.yaml:1:28: warning: apps.a.env contains DB_PASSWORD, which looks like a secret; the app's users may be able to read its environment variables",
                         "carrel.yaml:1:28: error: apps.a.env contains \"a b\", which is not a valid environment variable name");
     }
 

@@ -21,8 +21,7 @@ import org.carrel.domain.user.Owner;
 /// @param directory the absolute path of the app's files, for kinds that have files
 /// @param command the program and its arguments, for kinds that run a command; may contain `{port}`, `{socket}` and
 ///     `{prefix}`
-/// @param environment the session's environment variables, which must not hold secrets because they are readable in
-///     /proc
+/// @param environment the session's environment variables
 /// @param demand the resources reserved for one session; see also `limits`
 /// @param startTimeout the maximum time from launch to the first valid response, from 1 second to 1 hour
 /// @param resumeWindow how long a disconnected page can reconnect and keep its state, from 5 seconds to 1 hour, or

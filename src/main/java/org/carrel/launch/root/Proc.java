@@ -232,6 +232,19 @@ public final class Proc {
         return uid(pid).equals(OptionalInt.of(uid));
     }
 
+    /// Returns a mask of the signals that the process ignores. The lowest bit stands for signal 1.
+    static long ignoredSignals(long pid) {
+        String key = "SigIgn:";
+        return read(pid, "status")
+                .orElse("")
+                .lines()
+                .filter(line -> line.startsWith(key))
+                .mapToLong(line ->
+                        Long.parseUnsignedLong(line.substring(key.length()).strip(), 16))
+                .findFirst()
+                .orElse(0);
+    }
+
     /// Returns whether this exact process still exists and is not a zombie.
     public static boolean isAlive(SessionLeader leader, String bootNow) {
         return leader.boot().equals(bootNow)

@@ -9,7 +9,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -71,12 +73,20 @@ public record SessionDirectory(Path directory, Path sockets) {
         chmod(sockets, separateUids ? MODE_SESSION_AND_GATEWAY : MODE_SESSION_ONLY);
     }
 
-    /// Writes the text to a file that will be the standard input of a new process. Only the launcher can read the
-    /// file. The caller must delete the file after opening it.
-    Path writeInput(String text) throws IOException {
-        Path file = directory.resolve(".input");
-        Files.deleteIfExists(file);
-        return createFile(file, 0600, text);
+    /// Writes a file that only the launch needs, and that only its reader can open.
+    Path writeLaunchFile(LaunchFile file, FileOwner reader, String text) throws IOException {
+        Path path = createFile(pathOf(file), 0400, text);
+        reader.chown(path);
+        return path;
+    }
+
+    void deleteLaunchFiles() throws IOException {
+        for (LaunchFile file : LaunchFile.values()) Files.deleteIfExists(pathOf(file));
+    }
+
+    /// The name of a startup file cannot start with a dot.
+    private Path pathOf(LaunchFile file) {
+        return directory.resolve("." + file.name().toLowerCase(Locale.ROOT));
     }
 
     /// Atomically replaces a startup file, and gives the new file the same owner as the old one. That owner can be
@@ -148,14 +158,24 @@ public record SessionDirectory(Path directory, Path sockets) {
         if ((present & 07777) != mode) Files.setAttribute(path, "unix:mode", mode, LinkOption.NOFOLLOW_LINKS);
     }
 
+    /// The file is private from the start, so that no other user can open it before it has its mode.
     static Path createFile(Path file, int mode, String content) throws IOException {
         try (SeekableByteChannel channel = Files.newByteChannel(
-                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS))) {
+                file,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             chmod(file, mode);
             ByteBuffer bytes = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
             while (bytes.hasRemaining()) channel.write(bytes);
         }
         return file;
+    }
+
+    /// The files from which the steps of `Spawn` read their commands.
+    enum LaunchFile {
+        SETUP,
+        PAM,
+        APP
     }
 
     /// A uid and a gid.

@@ -1,9 +1,9 @@
 package org.carrel.launch.root;
 
-import java.io.File;
+import static org.carrel.launch.ShellScript.quote;
+
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +17,11 @@ import org.carrel.base.child.ChildProgram;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.MemoryRules;
 import org.carrel.launch.PortRelay;
+import org.carrel.launch.ShellScript;
 import org.carrel.launch.protocol.ProcessSpec;
 import org.carrel.launch.protocol.SessionLeader;
+import org.carrel.launch.root.SessionDirectory.FileOwner;
+import org.carrel.launch.root.SessionDirectory.LaunchFile;
 import org.carrel.launch.root.SystemAccounts.Account;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +29,12 @@ import org.slf4j.LoggerFactory;
 /// Starts a session's process through a chain of programs. Each program execs the next, so the pid stays the same.
 /// Brackets mark optional steps:
 ///
-/// `[systemd-run] -> sh -> setsid -> [PAM] -> [unshare] -> [mounts] -> [nice] -> [setpriv] -> env -> [login
-/// shell -> env] -> sh`
+/// `[systemd-run] -> sh (setup script) -> sh -> setsid -> [PAM] -> [unshare] -> [mounts] -> [nice] -> [setpriv] ->
+/// env -> [login shell] -> sh (app script) -> sh`
+///
+/// The two scripts are private files (ADR 124). Any user can read a program's arguments, and `systemd-run` expands
+/// variables in them since version 258. Only the app script has the app's variables and command, and it runs after
+/// privileges have been dropped.
 ///
 /// Carrel reads the chain's standard error until the last shell (`Shim`) writes a ready line. That line proves success
 /// without relying on timing. If an earlier step fails, Carrel reports that step's own error message.
@@ -53,10 +60,6 @@ record Spawn(
 
     /// The shells that support `-l` and the syntax in `Shim.LOGIN_SCRIPT`.
     private static final Set<String> LOGIN_SHELLS = Set.of("sh", "bash", "dash", "ksh", "zsh");
-
-    /// The signals that are reset to their default handling for a session. If a shell starts Carrel in the
-    /// background, Carrel ignores SIGINT and SIGQUIT. Without the reset, sessions would inherit that behavior.
-    private static final String RESET_SIGNALS = "HUP,INT,QUIT,TERM";
 
     /// Returns a command prefix that switches to the uid and its primary group, without supplementary groups.
     static List<String> dropTo(int uid) {
@@ -87,7 +90,9 @@ record Spawn(
         if (job.ownNetwork() && !separateUids)
             throw new LaunchException("the session needs a private network, which is available only if Carrel"
                     + " is started as root; make the app listen on `{socket}` instead");
-        Attempt attempt = attempt(enrollment.commandPrefix(), boot);
+        IgnoredSignals.hideFromChildren();
+        Path setupScript = writeLaunchFiles();
+        Attempt attempt = attempt(enrollment.commandPrefix(), setupScript, boot);
         if (!enrollment.commandPrefix().isEmpty() && !attempt.errorOutput().contains(Shim.STARTED)) {
             String reason = attempt.errorOutput().isEmpty()
                     ? "no response within " + enrollment.timeout().toSeconds() + " s"
@@ -96,8 +101,9 @@ record Spawn(
                     "could not apply resource limits; starting the session without limits session={} reason={}",
                     job.id(),
                     reason);
-            attempt = attempt(List.of(), boot);
+            attempt = attempt(List.of(), setupScript, boot);
         }
+        sessionDirectory.deleteLaunchFiles();
         if (attempt.errorOutput().endsWith(Shim.READY)) return attempt.identity();
         throw new LaunchException(failureMessage(attempt.errorOutput()));
     }
@@ -105,23 +111,15 @@ record Spawn(
     /// @param errorOutput the standard error output until the shim was ready or the launch failed
     private record Attempt(SessionLeader identity, String errorOutput) {}
 
-    private Attempt attempt(List<String> commandPrefix, String boot) throws IOException, InterruptedException {
+    private Attempt attempt(List<String> commandPrefix, Path setupScript, String boot)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(commandPrefix);
-        command.addAll(setupCommand());
-        File input = new File("/dev/null");
-        if (pam.isPresent()) {
-            command.addAll(pam.get().command(enrollment.procsFiles()));
-            input = sessionDirectory
-                    .writeInput(PamSession.input(sessionCommand()))
-                    .toFile();
-        } else command.addAll(sessionCommand());
-        // The requested environment variables are set only after privileges have been dropped.
+        command.add("/bin/sh");
         Process process = ChildProgram.isolated(command)
                 .variable(ProcessSpec.MARKER, job.id().value())
-                .input(Redirect.from(input))
+                .input(Redirect.from(setupScript.toFile()))
                 .output(Redirect.appendTo(sessionDirectory.log().toFile()))
                 .start();
-        if (pam.isPresent()) Files.deleteIfExists(input.toPath());
         long start = Proc.stat(process.pid()).map(ProcStat::start).orElse(0L);
         SessionLeader identity = new SessionLeader(job.id(), process.pid(), start, boot, account.uid());
         StartErrors errors = StartErrors.of(process.getErrorStream());
@@ -139,6 +137,21 @@ record Spawn(
         }
     }
 
+    /// @return the setup script
+    private Path writeLaunchFiles() throws IOException {
+        FileOwner launcher = FileOwner.self();
+        List<String> session =
+                sessionCommand(sessionDirectory.writeLaunchFile(LaunchFile.APP, account.owner(), appScript()));
+        List<String> command = new ArrayList<>(setupCommand());
+        Path input = Path.of("/dev/null");
+        if (pam.isPresent()) {
+            command.addAll(pam.get().command(enrollment.procsFiles()));
+            input = sessionDirectory.writeLaunchFile(LaunchFile.PAM, launcher, PamSession.input(session));
+        } else command.addAll(session);
+        String script = "exec " + quote(command) + " <" + quote(input.toString()) + "\n";
+        return sessionDirectory.writeLaunchFile(LaunchFile.SETUP, launcher, script);
+    }
+
     private List<String> setupCommand() {
         return List.of(
                 "/bin/sh",
@@ -151,7 +164,7 @@ record Spawn(
                 "setsid");
     }
 
-    private List<String> sessionCommand() {
+    private List<String> sessionCommand(Path appScript) {
         List<String> command = new ArrayList<>();
         if (job.ownNetwork())
             command.addAll(List.of("unshare", "-n", "/bin/sh", "-c", PortRelay.LOOPBACK_UP, "carrel-network"));
@@ -160,17 +173,22 @@ record Spawn(
             command.addAll(List.of("nice", "-n", NICENESS));
             command.addAll(dropTo(account.uid(), account.gid(), groups()));
         }
-        command.addAll(List.of("/usr/bin/env", "-i", "--default-signal=" + RESET_SIGNALS));
+        command.addAll(List.of("/usr/bin/env", "-i"));
         command.addAll(assignments(defaultEnvironment()));
         if (pam.isPresent()) command.add(PamSession.VARIABLES_PLACEHOLDER);
         if (isPersonalAccount())
-            command.addAll(List.of("/bin/sh", "-c", Shim.LOGIN_SCRIPT, "carrel-login", loginShell(), "/usr/bin/env"));
-        command.addAll(assignments(sessionEnvironment()));
-        String directory = job.directory().isEmpty() ? sessionDirectory.tmp().toString() : job.directory();
-        command.addAll(List.of("/bin/sh", "-c", Shim.SUPERVISE_SCRIPT, "carrel-session", umask(), directory));
-        command.add(isPersonalAccount() ? sessionDirectory.sockets().toString() : "");
-        command.addAll(job.argv());
+            command.addAll(List.of("/bin/sh", "-c", Shim.LOGIN_SCRIPT, "carrel-login", loginShell()));
+        command.addAll(List.of("/bin/sh", appScript.toString()));
         return command;
+    }
+
+    private String appScript() {
+        String directory = job.directory().isEmpty() ? sessionDirectory.tmp().toString() : job.directory();
+        String sockets = isPersonalAccount() ? sessionDirectory.sockets().toString() : "";
+        List<String> command = new ArrayList<>(
+                List.of("/bin/sh", "-c", Shim.SUPERVISE_SCRIPT, "carrel-session", umask(), directory, sockets));
+        command.addAll(job.argv());
+        return ShellScript.exports(sessionEnvironment()) + "exec " + quote(command) + "\n";
     }
 
     private String groups() {
@@ -219,6 +237,7 @@ record Spawn(
         environment.put("LOGNAME", account.name());
         environment.put("SHELL", account.shell());
         environment.put("LANG", "C.UTF-8");
+        environment.put(ProcessSpec.MARKER, job.id().value());
         Optional.ofNullable(System.getenv("TZ")).ifPresent(zone -> environment.put("TZ", zone));
         return environment;
     }
