@@ -143,7 +143,7 @@ async function call(method, path, expected, body) {
     throw new Trouble(signingOut ? 401 : 0, t("trouble.unreachable"));
   }
   adjust(answer.headers.get("Date"));
-  return answerOf(answer, method !== "GET");
+  return answerOf(answer);
 }
 
 /** @param type of the body of an unsafe call */
@@ -152,14 +152,13 @@ export function headersOf(type, expected = SHOWN) {
   return type ? { ...headers, "X-Carrel-Token": token, "X-Carrel-Confirmation": confirmation, "Content-Type": type } : headers;
 }
 
-export async function answerOf(answer, isUnsafe) {
+export async function answerOf(answer) {
   const status = statusOf(answer);
   if (status < 300) return answer;
   if (status === 401) toSignIn();
   const problem = await answer.json().catch(() => ({}));
   const sentence = problem.detail || problem.title || t("trouble.status", { status });
-  // what somebody did and was refused is shown to them
-  const words = (isUnsafe || status === 403) && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(problem.detailMessage);
+  const words = problem.detailMessage && status !== 401 && (await import("./said.js").catch(() => undefined))?.translated(problem.detailMessage);
   throw new Trouble(status, words || sentence, (problem.type ?? "").replace("urn:carrel:", ""));
 }
 

@@ -8,7 +8,7 @@ const MAX_REASON = 200; // characters
 await Promise.all(["fields.css", "dialogs.css"].filter((file) => !document.querySelector(`link[href$="/${file}"]`)).map(loadStyles));
 
 /** @param {string} file */
-function loadStyles(file) {
+export function loadStyles(file) {
   return new Promise((settle) => {
     document.head.append(h("link", { rel: "stylesheet", href: new URL(file, import.meta.url).href, onload: settle, onerror: settle }));
   });

@@ -18,7 +18,7 @@ export function sendFile(url, file, type, progress, signal) {
     request.open("POST", url);
     for (const [name, value] of Object.entries(headersOf(type))) request.setRequestHeader(name, value);
     request.upload.onprogress = ({ loaded, total }) => progress(loaded / total);
-    request.onload = () => settle(answerOf(new Response(request.response || null, { status: Number(request.getResponseHeader("X-Carrel-Status") ?? request.status) }), true));
+    request.onload = () => settle(answerOf(new Response(request.response || null, { status: Number(request.getResponseHeader("X-Carrel-Status") ?? request.status) })));
     request.onerror = request.onabort = () => fail(new Trouble(0, t("trouble.unreachable")));
     const abort = () => request.abort();
     signal.addEventListener("abort", abort);

@@ -1,7 +1,7 @@
 // My files. The page shows one folder: as it is now, sorted by size, or as it was in an earlier version.
 import { facts, get } from "./api.js";
 import { fill, h } from "./dom.js";
-import { downloadUrl, EXPECTED, join, messageOf, printable, url } from "./filepaths.js";
+import { downloadUrl, EXPECTED, extraActions, join, messageOf, printable, url } from "./filepaths.js";
 import { uploader } from "./fileupload.js";
 import { frame, nameTab, toast } from "./frame.js";
 import { at, bytes, t } from "./words.js";
@@ -136,6 +136,7 @@ function row({ name, type, size, modified }) {
       {},
       hasContent && h("a.button.quiet", { href: downloadUrl(path, version), download: true, "aria-label": label("files.download") }, t("files.download")),
       hasContent && (version ? button("files.restore", (actions) => actions.restore(path, version, isFolder)) : button("files.versions", (actions) => actions.showVersions(path))),
+      !version && extraActions.flatMap((offer) => offer({ name, type, size }, path) || []).map((it) => h("button.quiet", { type: "button", onclick: it.run }, it.label)),
       !version && [button("files.rename", (actions) => actions.rename(view.path, name)), button("files.delete", (actions) => actions.deleteEntry(path, isFolder))],
     ),
   );

@@ -10,6 +10,7 @@ import org.carrel.base.http.Answer;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.files.api.AccountFiles;
@@ -135,7 +136,7 @@ public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Pr
             case UNAVAILABLE -> 503;
         };
         String code = failure.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
-        return call.refuse(status, code, String.valueOf(failure.getMessage()));
+        return call.refuse(status, code, failure.message());
     }
 
     private Answer list(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
@@ -221,7 +222,10 @@ public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Pr
 
     private void requireMayAdd(ApiCall call) {
         if (!mayAdd.test(call.caller()))
-            throw call.refuse(403, "no-file-apps", "you cannot add files, because none of your apps keeps files");
+            throw call.refuse(
+                    403,
+                    "no-file-apps",
+                    Message.of("files.no-file-apps", "you cannot add files, because none of your apps keeps files"));
     }
 
     private static FileSource source(ApiCall call) {

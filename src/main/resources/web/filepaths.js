@@ -1,8 +1,18 @@
-// The paths, URLs and error messages that the scripts of My files share.
+// The paths, URLs and error messages that My files, its extensions and the folder picker share.
 import { Trouble } from "./api.js";
-import { has, t } from "./words.js";
 
 /** @typedef {{ name: string, type: string, size: number, modified?: string }} Entry */
+/** @typedef {{ path: string, folder?: string }} Place a path in the home, or in the group folder `folder` */
+
+/**
+ * The actions that other features add to a row of My files. They are offered only for the current files of the home.
+ * @type {((entry: Entry, path: string) => { label: string, run: () => unknown } | false)[]}
+ */
+export const extraActions = [];
+
+export const MAX_NAME = 255;
+
+export const isValidName = (/** @type {string} */ name) => !/\/|^\.{0,2}$/.test(name);
 
 /** The statuses that the page explains itself. */
 export const EXPECTED = [400, 403, 404, 409, 503];
@@ -25,8 +35,4 @@ export const downloadUrl = (/** @type {string} */ path, version = "") => url("/a
 
 export const isConflict = (/** @type {unknown} */ error) => error instanceof Trouble && error.word === "exists";
 
-/** @param {any} error */
-export function messageOf(error) {
-  const key = `files.error.${error.word}`;
-  return has(key) ? t(key) : String(error.message);
-}
+export const messageOf = (/** @type {any} */ error) => String(error.message);
