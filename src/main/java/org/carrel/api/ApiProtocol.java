@@ -11,6 +11,7 @@ public final class ApiProtocol {
     public static final String TICKETS = ROOT + "/tickets";
     public static final String SESSIONS = ROOT + "/sessions";
     /// Lists the sessions that have ended.
+    public static final String JOBS = ROOT + "/jobs";
     public static final String HISTORY = ROOT + "/history";
     public static final String AUDIT = ROOT + "/audit";
     public static final String NODES = ROOT + "/nodes";

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param documentId present if the app is a published document, which opens without a session. The session
 ///     endpoints accept this ID
 /// @param runFailedAt when the last run of a report's live version failed; absent unless that run failed
+/// @param jobs true if the app runs jobs
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AppInfo(
         String id,
@@ -38,4 +39,5 @@ public record AppInfo(
         @Nullable Boolean adminsEnter,
         @Nullable Message obstacleMessage,
         @Nullable String documentId,
-        @Nullable Instant runFailedAt) {}
+        @Nullable Instant runFailedAt,
+        @Nullable Boolean jobs) {}

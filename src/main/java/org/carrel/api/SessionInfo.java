@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// @param asleepSince in the state `ready`, present while the session is asleep
 /// @param swapBytes the part of a sleeping session's memory that is in swap
 /// @param outdated true if the app's settings or packages had changed when the session last woke
+/// @param job present if the session is a job
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SessionInfo(
         String id,
@@ -80,7 +81,8 @@ public record SessionInfo(
         @Nullable Instant asleepSince,
         @Nullable Long swapBytes,
         @Nullable Boolean outdated,
-        @Nullable Message reasonMessage) {
+        @Nullable Message reasonMessage,
+        @Nullable JobInfo job) {
     /// @param message the error message; present only for callers who may read the session's log
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record PageErrorInfo(Instant at, @Nullable String message) {}

@@ -262,6 +262,9 @@ public final class AppKeys {
     static final Setting<Boolean> SHARE = APPS.declare("share", flag())
             .byDefault(true)
             .help("If `false`, users cannot share their sessions of the app.");
+    static final Setting<Boolean> JOBS = APPS.declare("jobs", flag())
+            .byDefault(true)
+            .help("If `false`, users cannot run jobs with this editor. Other kinds of app never run jobs.");
     static final Setting<Boolean> ADMINS_ENTER = APPS.declare("admins-enter", flag())
             .byDefault(false)
             .help("If `true`, administrators can join sessions of the app without the owner's approval.");

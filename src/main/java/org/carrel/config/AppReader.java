@@ -169,6 +169,7 @@ public final class AppReader {
         boolean hasUsersFiles = personal
                 || where.files().orElse(false)
                 || kind.filter(it -> kinds.has(it, KindTrait.KEEPS_FILES)).isPresent();
+        boolean allowsJobs = section.get(AppKeys.JOBS);
         Hosting hosting = engine.isLocal()
                 ? HostingReader.read(
                         section,
@@ -193,6 +194,7 @@ public final class AppReader {
                 .map(launching::withMemoryLimit)
                 .orElse(launching)
                 .with(hosting)
+                .withJobs(allowsJobs)
                 .with(resources.guarantees())
                 .withCpuLimit(resources.cpuLimit().orElse(AppKeys.CPU_LIMIT.defaultValue()));
         Launching placed = engineOptions.map(limited::with).orElse(limited);

@@ -21,6 +21,7 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.launch.AppImages;
 import org.carrel.launch.AttachedServer;
 import org.carrel.launch.Launcher;
+import org.carrel.session.kind.JobPlan;
 import org.carrel.session.kind.JupyterDriver;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.RStudioCookieKeys;
@@ -175,6 +176,11 @@ public final class KindRegistry {
                 && app.choices().offered().isEmpty()
                 && app.demand().gpus() == 0
                 && !app.runsOnEngine();
+    }
+
+    public boolean runsJobs(App app) {
+        KindDriver kind = kinds.get(app.kind());
+        return kind != null && JobPlan.isAllowed(kind, app);
     }
 
     public ProxyRules rules(KindId id) {

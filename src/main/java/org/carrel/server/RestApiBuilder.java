@@ -33,6 +33,7 @@ import org.carrel.web.rest.DocumentSessions;
 import org.carrel.web.rest.EndedSessionLogs;
 import org.carrel.web.rest.EventResources;
 import org.carrel.web.rest.HistoryResources;
+import org.carrel.web.rest.JobResources;
 import org.carrel.web.rest.JoinTokenResources;
 import org.carrel.web.rest.MachineAccountResources;
 import org.carrel.web.rest.MetadataResources;
@@ -86,12 +87,19 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
         Views views = cluster.views;
         Audit audit = node.audit;
         Prices prices = node.extensions.find(Prices.class).orElse(new Prices(0, 0));
-        web.addRoutes(new AppResources(catalog, web.documents(), cluster.sessions, starts, new ChoiceMapper(prices))
+        web.addRoutes(new AppResources(
+                        catalog,
+                        web.documents(),
+                        cluster.sessions,
+                        starts,
+                        new ChoiceMapper(prices),
+                        node.apps.kinds::runsJobs)
                 .routes());
         EndedSessionLogs pastLogs = new EndedSessionLogs(web.history, cluster.nodes);
-        web.addRoutes(new SessionResources(
-                        starts, cluster.sessions, pastLogs, views, catalog, web.sessionMapper, documents, audit)
-                .routes());
+        var sessionResources = new SessionResources(
+                starts, cluster.sessions, pastLogs, views, catalog, web.sessionMapper, documents, audit);
+        web.addRoutes(sessionResources.routes());
+        web.addRoutes(new JobResources(sessionResources, node.apps.kinds::runsJobs, node.users.statuses).routes());
         web.addRoutes(new WrittenFileResources(catalog, views, cluster.nodes, audit).routes());
         web.addRoutes(
                 new HistoryResources(web.history, views, catalog, web.sessionMapper, ZoneId.systemDefault()).routes());

@@ -73,6 +73,7 @@ public final class SessionServices {
                 agent, agent::log, agent.writtenFiles()::deleteBefore, settingsMapping.endedLogs(), time));
         history = closer.add(
                 new SessionHistory(agent, StateDirectory.historyFile(node.settings), node.users.statuses, time));
+        if (!agent.adoptedJobs().isEmpty()) history.addEnded(agent.adoptedJobs());
         metrics.counter(
                 "carrel.audit.entries", "Number of entries written to the audit log", Map.of(), node.audit::written);
         metrics.counter(
@@ -88,6 +89,7 @@ public final class SessionServices {
                     new OptionSearch(node.apps.catalog(), node.apps.launcherCapability(EngineChoices.class)));
         homes = node.extensions.find(Homes.class).orElse(Homes.SHARED);
         placementHandler = new PlacementCallHandler(node.settings.node().name(), agent, homes, time);
+        placementHandler.findPastJobsWith(history::findJob);
         grants = new GrantStore(node.store.map(GrantStore.TYPE), node.users.registry);
     }
 }

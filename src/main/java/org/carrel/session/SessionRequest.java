@@ -10,7 +10,7 @@ import org.carrel.domain.session.SessionKey;
 /// @param ticket the request's ID. A repeated request with the same ticket continues the same attempt
 /// @param on the node that the user selected; if present, no other node is considered
 /// @param elsewhere true if the user chose not to wait for unreachable nodes, although one of them may already run the
-///     session
+///     session. For a job, true if no earlier request had this ticket
 /// @param selection the options that the user selected and is allowed to use
 /// @param waits what happens if there is no capacity: true queues the request, and false refuses it. The caller must
 ///     repeat a queued request within 60 seconds

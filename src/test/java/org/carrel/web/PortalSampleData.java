@@ -99,6 +99,7 @@ final class PortalSampleData {
                         null,
                         null,
                         null,
+                        null,
                         null));
     }
 
@@ -120,6 +121,7 @@ final class PortalSampleData {
                 null,
                 typicalStartMs,
                 category,
+                null,
                 null,
                 null,
                 null,
@@ -190,6 +192,7 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -238,6 +241,7 @@ final class PortalSampleData {
                 ready ? now.plus(Duration.ofMinutes(minutesLeft)) : null,
                 null,
                 state.equals("reserved") ? 0 : null,
+                null,
                 null,
                 null,
                 null,
@@ -413,7 +417,8 @@ final class PortalSampleData {
                 null,
                 null,
                 null,
-                CRASH);
+                CRASH,
+                null);
     }
 
     private static List<Double> cpu(boolean quiet) {

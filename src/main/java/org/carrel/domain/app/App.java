@@ -238,6 +238,11 @@ public record App(
         return choices.apply(this, wanted);
     }
 
+    /// Returns the job, if the selection that was applied to this app has one.
+    public Optional<Job> job() {
+        return choices.made().job();
+    }
+
     public App withChoices(Choices other) {
         return copy(draft -> draft.choices = other);
     }

@@ -116,7 +116,8 @@ public record Choices(List<Choice> offered, Selection made) {
             variables.put(choice.variable(), option.name());
         }
         return chosen.with(variables)
-                .withChoices(new Choices(offered, new Selection(made, wanted.fresh(), wanted.unopenedUntil())));
+                .withChoices(new Choices(
+                        offered, new Selection(made, wanted.fresh(), wanted.unopenedUntil(), wanted.job())));
     }
 
     private Optional<Choice> choice(String name) {

@@ -15,6 +15,7 @@ import org.carrel.domain.machine.Guarantees;
 /// @param cpuLimit the CPU limit in thousandths of a core, or 0 to let a session use all idle cores
 /// @param published present if a user published the app
 /// @param engine present if an engine runs the sessions (docs/adr/0066)
+/// @param allowsJobs false if the settings forbid jobs. Only editors run jobs in any case
 public record Launching(
         StartMode start,
         Optional<WarmSessionRules> warm,
@@ -25,7 +26,8 @@ public record Launching(
         Optional<Published> published,
         Hosting hosting,
         Optional<EngineOptions> engine,
-        Guarantees guarantees) {
+        Guarantees guarantees,
+        boolean allowsJobs) {
     public static final int MAX_SEATS = 1000;
     public static final Launching ORDINARY = new Launching(
             StartMode.ORDINARY,
@@ -37,7 +39,8 @@ public record Launching(
             Optional.empty(),
             Hosting.DEFAULT,
             Optional.empty(),
-            Guarantees.ALL);
+            Guarantees.ALL,
+            true);
 
     public Launching {
         require(
@@ -48,7 +51,17 @@ public record Launching(
 
     public Launching withStartMode(StartMode other) {
         return new Launching(
-                other, warm, seats, container, memoryLimit, cpuLimit, published, hosting, engine, guarantees);
+                other,
+                warm,
+                seats,
+                container,
+                memoryLimit,
+                cpuLimit,
+                published,
+                hosting,
+                engine,
+                guarantees,
+                allowsJobs);
     }
 
     public Launching with(WarmSessionRules other) {
@@ -62,37 +75,78 @@ public record Launching(
                 published,
                 hosting,
                 engine,
-                guarantees);
+                guarantees,
+                allowsJobs);
     }
 
     public Launching withSeats(int other) {
         return new Launching(
-                start, warm, other, container, memoryLimit, cpuLimit, published, hosting, engine, guarantees);
+                start,
+                warm,
+                other,
+                container,
+                memoryLimit,
+                cpuLimit,
+                published,
+                hosting,
+                engine,
+                guarantees,
+                allowsJobs);
     }
 
     public Launching withContainer(Container other) {
         return new Launching(
-                start, warm, seats, Optional.of(other), memoryLimit, cpuLimit, published, hosting, engine, guarantees);
+                start,
+                warm,
+                seats,
+                Optional.of(other),
+                memoryLimit,
+                cpuLimit,
+                published,
+                hosting,
+                engine,
+                guarantees,
+                allowsJobs);
     }
 
     public Launching withMemoryLimit(long other) {
         return new Launching(
-                start, warm, seats, container, Optional.of(other), cpuLimit, published, hosting, engine, guarantees);
+                start,
+                warm,
+                seats,
+                container,
+                Optional.of(other),
+                cpuLimit,
+                published,
+                hosting,
+                engine,
+                guarantees,
+                allowsJobs);
     }
 
     public Launching withCpuLimit(int millis) {
         return new Launching(
-                start, warm, seats, container, memoryLimit, millis, published, hosting, engine, guarantees);
+                start, warm, seats, container, memoryLimit, millis, published, hosting, engine, guarantees, allowsJobs);
     }
 
     public Launching withPublished(Published other) {
         return new Launching(
-                start, warm, seats, container, memoryLimit, cpuLimit, Optional.of(other), hosting, engine, guarantees);
+                start,
+                warm,
+                seats,
+                container,
+                memoryLimit,
+                cpuLimit,
+                Optional.of(other),
+                hosting,
+                engine,
+                guarantees,
+                allowsJobs);
     }
 
     public Launching with(Hosting other) {
         return new Launching(
-                start, warm, seats, container, memoryLimit, cpuLimit, published, other, engine, guarantees);
+                start, warm, seats, container, memoryLimit, cpuLimit, published, other, engine, guarantees, allowsJobs);
     }
 
     public Launching with(EngineOptions other) {
@@ -106,10 +160,27 @@ public record Launching(
                 published,
                 hosting,
                 Optional.of(other),
-                guarantees);
+                guarantees,
+                allowsJobs);
+    }
+
+    public Launching withJobs(boolean areAllowed) {
+        return new Launching(
+                start,
+                warm,
+                seats,
+                container,
+                memoryLimit,
+                cpuLimit,
+                published,
+                hosting,
+                engine,
+                guarantees,
+                areAllowed);
     }
 
     public Launching with(Guarantees other) {
-        return new Launching(start, warm, seats, container, memoryLimit, cpuLimit, published, hosting, engine, other);
+        return new Launching(
+                start, warm, seats, container, memoryLimit, cpuLimit, published, hosting, engine, other, allowsJobs);
     }
 }

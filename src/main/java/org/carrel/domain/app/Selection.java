@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 ///     does not store it
 /// @param unopenedUntil present if a course, and not the user, asks for the session. The session keeps this value
 ///     until it is opened, and otherwise ends at this time (docs/adr/0102)
-public record Selection(Map<String, String> options, boolean fresh, Optional<Instant> unopenedUntil) {
+/// @param job present if the session runs a command in place of the app
+public record Selection(
+        Map<String, String> options, boolean fresh, Optional<Instant> unopenedUntil, Optional<Job> job) {
     public static final Selection NONE = new Selection(Map.of());
 
     public Selection {
@@ -28,15 +30,19 @@ public record Selection(Map<String, String> options, boolean fresh, Optional<Ins
     }
 
     public Selection(Map<String, String> options) {
-        this(options, false, Optional.empty());
+        this(options, false, Optional.empty(), Optional.empty());
     }
 
     public Selection withFresh(boolean isFresh) {
-        return new Selection(options, isFresh, unopenedUntil);
+        return new Selection(options, isFresh, unopenedUntil, job);
     }
 
     public Selection withUnopenedUntil(Optional<Instant> until) {
-        return new Selection(options, fresh, until);
+        return new Selection(options, fresh, until, job);
+    }
+
+    public Selection withJob(Optional<Job> other) {
+        return new Selection(options, fresh, unopenedUntil, other);
     }
 
     public boolean isEarlyStart() {

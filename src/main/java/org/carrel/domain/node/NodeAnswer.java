@@ -53,6 +53,21 @@ public sealed interface NodeAnswer {
             return with(false, problem);
         }
 
+        public Report withExisting(Session session) {
+            return new Report(
+                    load,
+                    epoch,
+                    draining,
+                    Optional.of(session),
+                    laterToken,
+                    contested,
+                    hasRoom,
+                    waitersAhead,
+                    canceled,
+                    warm,
+                    problem);
+        }
+
         public Report withProblem(Optional<Message> reason) {
             return with(warm, reason);
         }

@@ -136,8 +136,8 @@ final class NodeChange {
         IdempotencyKey request = new IdempotencyKey(start.key(), start.requestId());
         Optional<Session> before = grantedTo(request);
         if (before.isPresent()) return new NodeAnswer.Granted(before.get());
-        Optional<Session> live = sessions.liveOf(start.key());
-        if (live.isPresent()) return new NodeAnswer.Existing(live.get());
+        Optional<Session> holder = sessions.holderOf(start.key());
+        if (holder.isPresent()) return new NodeAnswer.Existing(holder.get());
         if (withdrawn.containsKey(request)) return new NodeAnswer.Withdrawn();
         if (draining) return new NodeAnswer.Draining();
         if (seats.findFreeSeat(start).isPresent()) return grant(start, request);
@@ -173,7 +173,7 @@ final class NodeChange {
         boolean contested = tokens.isContested(ask.key(), ask.requester(), ask.token(), now);
         tokens = tokens.with(ask.key(), ask.requester(), ask.token(), now);
         boolean canceled = withdrawn.containsKey(request);
-        Optional<Session> existingSession = sessions.liveOf(ask.key()).or(() -> grantedTo(request));
+        Optional<Session> existingSession = sessions.holderOf(ask.key()).or(() -> grantedTo(request));
         if (!canceled && existingSession.isEmpty())
             ask.waited()
                     .ifPresent(waited ->
@@ -199,7 +199,7 @@ final class NodeChange {
         SessionKey key = reserve.start().key();
         // A session that was already granted or is running is returned regardless of the token.
         if (grantedTo(new IdempotencyKey(key, reserve.start().requestId())).isEmpty()
-                && sessions.liveOf(key).isEmpty()) {
+                && sessions.holderOf(key).isEmpty()) {
             if (reserve.epoch() != epoch) return new NodeAnswer.Restarted(epoch);
             Optional<FencingToken> later = tokens.laterThan(reserve.token(), key, now);
             if (later.isPresent()) return new NodeAnswer.Superseded(later.get());

@@ -102,7 +102,7 @@ final class SeatTransitions {
         SessionKey key = IntStream.range(0, MAX_SHARED_SESSIONS)
                 .mapToObj(number ->
                         Seats.sharedKey(app.id(), loaded, app.launching().seats(), number))
-                .filter(free -> sessions.liveOf(free).isEmpty())
+                .filter(free -> sessions.holderOf(free).isEmpty())
                 .findFirst()
                 .orElseThrow();
         return sessions.start(

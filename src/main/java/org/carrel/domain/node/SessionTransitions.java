@@ -11,12 +11,14 @@ import java.util.stream.Stream;
 import org.carrel.domain.DurationFormat;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Job;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.node.IndexedSessions.Group;
 import org.carrel.domain.node.NodeState.Adopted;
 import org.carrel.domain.node.NodeState.Entry;
 import org.carrel.domain.node.NodeState.Seat;
 import org.carrel.domain.session.End;
+import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.MemoryKill;
 import org.carrel.domain.session.PreloadedSessionKeys;
 import org.carrel.domain.session.QueueStatus;
@@ -100,8 +102,14 @@ final class SessionTransitions {
         return Optional.ofNullable(entries.get(id)).map(Entry::session);
     }
 
-    Optional<Session> liveOf(SessionKey key) {
-        return entries.liveOf(key).map(Entry::session);
+    /// Returns the session that prevents another start with this key. A job does so even after it has ended.
+    Optional<Session> holderOf(SessionKey key) {
+        Optional<Session> live = entries.liveOf(key).map(Entry::session);
+        if (live.isPresent() || !JobKeys.isJob(key)) return live;
+        return entries.in(Group.ENDED).stream()
+                .map(Entry::session)
+                .filter(it -> it.key().equals(key))
+                .findFirst();
     }
 
     /// Returns the load that a new session with this key competes with. Warm sessions do not count against a user's
@@ -203,7 +211,7 @@ final class SessionTransitions {
         Session session = new Session(
                         id,
                         start.key(),
-                        app.kind(),
+                        app.job().isPresent() ? Job.KIND : app.kind(),
                         app.demand(),
                         rules.node(),
                         now,

@@ -97,7 +97,8 @@ public record KnownNodes(List<KnownNode> members) {
     }
 
     /// Returns the nodes to ask whether the session already exists. Normally these are all nodes that run sessions.
-    /// A large cluster asks only the top-ranked eligible nodes and the nodes that reported the session key.
+    /// A large cluster asks only the top-ranked eligible nodes and the nodes that reported the session key. Nodes
+    /// do not report the keys of ended jobs, so all of them are asked about a job.
     ///
     /// Gateway-only nodes are never asked, so a failed gateway delays no request.
     public List<NodeName> possibleHolders(PlacementRequest placementRequest) {
@@ -105,7 +106,7 @@ public record KnownNodes(List<KnownNode> members) {
                 .filter(KnownNode::runsSessions)
                 .map(KnownNode::name)
                 .toList();
-        if (running.size() <= MAX_NODES_TO_QUERY_ALL) return running;
+        if (running.size() <= MAX_NODES_TO_QUERY_ALL || placementRequest.isJob()) return running;
         return Stream.concat(
                         candidates(placementRequest).stream().limit(QUERY_BATCH_SIZE),
                         hintedHolders(placementRequest.key()).stream())

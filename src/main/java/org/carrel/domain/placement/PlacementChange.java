@@ -205,7 +205,10 @@ final class PlacementChange {
     private void queryNodes(HeldLock heldLock, Instant startedAt) {
         Set<NodeName> asked = new LinkedHashSet<>(knownNodes.possibleHolders(placementRequest));
         heldLock.holder().filter(this::isMember).ifPresent(asked::add);
-        unconfirmed.stream().filter(this::isMember).forEach(asked::add);
+        // A node that has left the cluster may have run the job first.
+        unconfirmed.stream()
+                .filter(node -> isMember(node) || placementRequest.isJob())
+                .forEach(asked::add);
         phase = new Querying(heldLock, startedAt, now, now, asked, Map.of());
     }
 
@@ -214,8 +217,7 @@ final class PlacementChange {
         Optional<FencingToken> later = querying.reports().values().stream()
                 .flatMap(report -> report.laterToken().stream())
                 .max(Comparator.naturalOrder());
-        List<NodeName> unresponsive =
-                CapacitySurvey.unresponsiveHolders(querying, knownNodes, placementRequest, unconfirmed);
+        List<NodeName> unresponsive = nodesToWaitFor(querying);
         Optional<CapacitySurvey.ExistingSession> holder = CapacitySurvey.holder(querying.reports());
         if (holder.isPresent()) {
             placed(holder.get().node(), holder.get().session(), false);
@@ -225,12 +227,23 @@ final class PlacementChange {
             lastToken = Math.max(lastToken, later.get().number());
             releaseToken(querying.heldLock());
             pause(jitter());
-        } else if (!unresponsive.isEmpty() && !ignoreUnresponsive) {
+        } else if (!unresponsive.isEmpty()) {
             releaseToken(querying.heldLock());
             stage = new PlacementStage.HolderUnresponsive(unresponsive);
             if (unresponsive.stream().anyMatch(knownNodes::isUp)) timeouts++;
             pause(PlacementState.POLL_INTERVAL);
         } else choose(querying);
+    }
+
+    /// A job is stricter than other sessions, because it must not run twice (docs/adr/0122). Any node may have run a
+    /// repeated job, and even a new job waits for a node that may have received its reservation.
+    private List<NodeName> nodesToWaitFor(Querying querying) {
+        if (placementRequest.isJob() && !ignoreUnresponsive)
+            return querying.queried().stream()
+                    .filter(node -> !querying.reports().containsKey(node))
+                    .toList();
+        if (!placementRequest.isJob() && ignoreUnresponsive) return List.of();
+        return CapacitySurvey.unresponsiveHolders(querying, knownNodes, placementRequest, unconfirmed);
     }
 
     private void choose(Querying querying) {
@@ -321,7 +334,8 @@ final class PlacementChange {
 
     private void reserveAtNextNode(Reserving reserving) {
         // The node stays unconfirmed, because a delayed or duplicated reservation may still reach the node and succeed.
-        if (!reserving.next().isEmpty()) {
+        // Such a stray session is stopped later. That is too late for a job, which first needs a new token.
+        if (!reserving.next().isEmpty() && !placementRequest.isJob()) {
             reserveAt(reserving.next(), reserving.heldLock(), reserving.startedAt());
             return;
         }

@@ -71,6 +71,10 @@ public record PlacementRequest(
         return load.charge(key.app(), demand, guarantees);
     }
 
+    public boolean isJob() {
+        return selection.job().isPresent();
+    }
+
     public boolean fitsIn(NodeLoad load) {
         return load.fits(chargeOn(load));
     }

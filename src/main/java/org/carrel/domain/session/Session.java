@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
@@ -15,7 +16,7 @@ import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 
 /// One instance of an app, from its reservation to its end.
-/// @param kind the app's kind when the session started. Later changes to the app do not affect the session
+/// @param kind the app's kind when the session started, or `Job.KIND`. Later changes to the app have no effect
 /// @param demand the resources that are reserved for the session on its node
 /// @param since when the session was reserved
 /// @param sharing the users who may use the session besides its owner
@@ -127,6 +128,14 @@ public record Session(
 
     public AppId app() {
         return key.app();
+    }
+
+    public Optional<Job> job() {
+        return chosen.job();
+    }
+
+    public boolean isJob() {
+        return job().isPresent();
     }
 
     /// Returns whether a course started this session for its owner, who has not opened it.

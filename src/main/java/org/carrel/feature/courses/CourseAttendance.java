@@ -59,6 +59,7 @@ public record CourseAttendance(
         }
         List<Session> sessions = known.values().stream()
                 .filter(it -> !it.isUnopened()
+                        && !it.isJob()
                         && course.includesSession(it.key(), members)
                         && meeting.overlaps(new Meeting(it.since(), endOf(it))))
                 .filter(it -> !sleptThrough(meeting, it, sleepers.getOrDefault(it.app(), Set.of())))

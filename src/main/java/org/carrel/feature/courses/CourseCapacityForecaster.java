@@ -102,7 +102,7 @@ public final class CourseCapacityForecaster {
     /// starting or stopping do not.
     private boolean didLastStartFail(AppId app) {
         return view.reachableSessions()
-                .filter(it -> it.app().equals(app))
+                .filter(it -> it.app().equals(app) && !it.isJob())
                 .filter(it -> it.state() instanceof SessionState.Ready || it.state() instanceof SessionState.Ended)
                 .max(Comparator.comparing(Session::since))
                 .filter(it -> it.state() instanceof SessionState.Ended(End.Failed _, var _))

@@ -123,8 +123,9 @@ record EarlyEditors(Courses courses, AppCatalog catalog, Starts starts, History 
                 HistoryQuery.LATEST,
                 1);
         if (history.views().current().table().ofOwner(key.owner()).values().stream()
+                .filter(it -> !it.isJob())
                 .anyMatch(it -> it.app().equals(key.app()) && it.state().isLive() || ended.matches(it))) return true;
         // Placement refuses the start if an unreachable node has the student's home or may run the session.
-        return !history.find(ended).sessions().isEmpty();
+        return !history.search(ended, it -> !it.isJob(), 1).sessions().isEmpty();
     }
 }

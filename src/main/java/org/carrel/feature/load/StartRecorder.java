@@ -9,6 +9,7 @@ import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
+import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
@@ -63,7 +64,8 @@ final class StartRecorder {
                 yield true;
             }
             case SessionState.Ended ended -> {
-                if (ended.end().isFault()) store.add(clock.instant(), Metric.FAILED_START, 1);
+                boolean hasRun = granted.isJob() && ended.end() instanceof End.Exited;
+                if (ended.end().isFault() && !hasRun) store.add(clock.instant(), Metric.FAILED_START, 1);
                 yield true;
             }
             case SessionState.Reserved _, SessionState.Starting _, SessionState.Draining _ -> false;

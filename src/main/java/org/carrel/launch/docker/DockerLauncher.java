@@ -385,6 +385,8 @@ public final class DockerLauncher implements LocalLauncher, LocalProcesses, AppI
             Optional<JsonNode> found = engine.find(containerPath(id) + "/json");
             if (found.isEmpty()) return new WorkloadStatus.Vanished();
             JsonNode state = found.get().path("State");
+            // A container that never started also has the exit code 0.
+            if (state.path("Status").asText().equals(CREATED)) return new WorkloadStatus.Vanished();
             return state.path("Running").asBoolean()
                     ? new WorkloadStatus.Alive()
                     : new WorkloadStatus.Exited(state.path("ExitCode").asInt());

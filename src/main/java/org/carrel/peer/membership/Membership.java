@@ -260,11 +260,12 @@ public final class Membership implements Probes.Responder, Members, AutoCloseabl
     /// Stops the membership service. If this node has no live sessions, it leaves the cluster gracefully.
     ///
     /// Otherwise the node stays in the member list and appears unreachable. Its sessions keep running, so the
-    /// cluster must not automatically restart them elsewhere.
+    /// cluster must not automatically restart them elsewhere. The same applies shortly after a job has ended,
+    /// because its client may still repeat the request.
     @Override
     public void close() {
         requestStop(parts.localViews().current().sessions().values().stream()
-                .noneMatch(session -> session.state().isLive()));
+                .noneMatch(session -> session.state().isLive() || session.isJob()));
         Threads.join(thread, CLOSE_TIMEOUT);
     }
 

@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.view.JobJson;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
@@ -105,7 +106,8 @@ public final class NodeMessageCodec {
                 session.memoryKill().map(NodeMessageCodec::toJson).orElse(null),
                 session.sleep()
                         .map(it -> new SleepJson(it.since(), it.swapBytes(), it.isExpendable()))
-                        .orElse(null));
+                        .orElse(null),
+                JobJson.of(session.chosen()));
     }
 
     private static MemoryKillJson toJson(MemoryKill kill) {
@@ -143,7 +145,9 @@ public final class NodeMessageCodec {
                 json.since(),
                 state(json),
                 sharing(json.sharing()),
-                selection(json.choices()).withUnopenedUntil(Optional.ofNullable(json.unopenedUntil())),
+                selection(json.choices())
+                        .withUnopenedUntil(Optional.ofNullable(json.unopenedUntil()))
+                        .withJob(JobJson.read(json.job())),
                 Optional.ofNullable(json.gpuNames()).orElse(List.of()),
                 Optional.ofNullable(json.account()).map(AccountId::new),
                 Optional.ofNullable(json.publishedApp()),

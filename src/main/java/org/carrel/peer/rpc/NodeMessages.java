@@ -11,6 +11,7 @@ import java.util.Set;
 import org.carrel.base.json.RequiredFields;
 import org.carrel.cluster.Node;
 import org.carrel.cluster.ServiceStatus;
+import org.carrel.cluster.view.JobJson;
 import org.carrel.domain.node.Metadata;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -252,7 +253,8 @@ public final class NodeMessages {
             @Nullable String release,
             @Nullable QueueJson queue,
             @Nullable MemoryKillJson memoryKill,
-            @Nullable SleepJson sleep) {}
+            @Nullable SleepJson sleep,
+            @Nullable JobJson job) {}
 
     record SleepJson(Instant since, long swapBytes, boolean expendable) {}
 

@@ -9,7 +9,9 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.carrel.cluster.view.JobJson;
 import org.carrel.cluster.view.OvercommitJson;
+import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.Capacity;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
@@ -37,6 +39,10 @@ final class PlacementMessages {
     private static final Message CHOICES_UNSUPPORTED =
             Message.plain("the server runs an older version of Carrel that does not"
                     + " support the selected options; upgrade that server");
+
+    private static final Message JOBS_UNSUPPORTED = Message.of(
+            "start.job-old-server",
+            "the server runs an older version of Carrel without jobs; ask an administrator to upgrade it");
 
     private PlacementMessages() {}
 
@@ -94,7 +100,8 @@ final class PlacementMessages {
             long againMillis,
             @Nullable Integer gpus,
             @Nullable Map<String, String> choices,
-            @Nullable Instant unopenedUntil)
+            @Nullable Instant unopenedUntil,
+            @Nullable JobJson job)
             implements Call {
         @Override
         public PlacementCall call() {
@@ -107,7 +114,9 @@ final class PlacementMessages {
                             fencingTokenOf(turn),
                             Optional.ofNullable(waitedMillis).map(PlacementMessages::clampDuration),
                             clampDuration(againMillis)),
-                    NodeMessageCodec.selection(choices).withUnopenedUntil(Optional.ofNullable(unopenedUntil)));
+                    NodeMessageCodec.selection(choices)
+                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil))
+                            .withJob(JobJson.read(job)));
         }
     }
 
@@ -119,7 +128,8 @@ final class PlacementMessages {
             long waitedMillis,
             @Nullable Map<String, String> choices,
             @Nullable Boolean fresh,
-            @Nullable Instant unopenedUntil)
+            @Nullable Instant unopenedUntil,
+            @Nullable JobJson job)
             implements Call {
         @Override
         public PlacementCall call() {
@@ -131,7 +141,8 @@ final class PlacementMessages {
                     clampDuration(waitedMillis),
                     NodeMessageCodec.selection(choices)
                             .withFresh(Boolean.TRUE.equals(fresh))
-                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil)));
+                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil))
+                            .withJob(JobJson.read(job)));
         }
     }
 
@@ -287,6 +298,7 @@ final class PlacementMessages {
     /// @param choices null if the node runs an older version that ignores the selected options
     /// @param fresh null if the node runs an older version that always restores the saved workspace
     /// @param earlyStarts null if the node runs an older version that would treat an early start as the user's own
+    /// @param jobs null if the node runs an older version that would start the editor in place of a job
     record Report(
             LoadJson load,
             long epoch,
@@ -302,6 +314,7 @@ final class PlacementMessages {
             @Nullable Boolean choices,
             @Nullable Boolean fresh,
             @Nullable Boolean earlyStarts,
+            @Nullable Boolean jobs,
             @Nullable Message obstacleMessage)
             implements OfAgent {
         @Override
@@ -401,7 +414,8 @@ final class PlacementMessages {
                         again.toMillis(),
                         NodeMessageCodec.zeroToNull(demand.gpus()),
                         NodeMessageCodec.toJson(selection),
-                        selection.unopenedUntil().orElse(null));
+                        selection.unopenedUntil().orElse(null),
+                        JobJson.of(selection));
             case PlacementCall.Reserve(var key, var once, var turn, var epoch, var waited, var selection) ->
                 new Reserve(
                         NodeMessageCodec.toJson(key),
@@ -411,7 +425,8 @@ final class PlacementMessages {
                         waited.toMillis(),
                         NodeMessageCodec.toJson(selection),
                         selection.fresh() ? true : null,
-                        selection.unopenedUntil().orElse(null));
+                        selection.unopenedUntil().orElse(null),
+                        JobJson.of(selection));
             case PlacementCall.Withdraw(NodeEvent.Withdraw(var key, var once, var extent, var because)) ->
                 new Withdraw(
                         NodeMessageCodec.toJson(key),
@@ -424,14 +439,20 @@ final class PlacementMessages {
     /// Decodes a node's response to a placement call. Older nodes ignore the options that a user selects for a
     /// session, such as the memory size. If the call includes such options, an older node is marked as unsuitable.
     static PlacementReply reply(PlacementCall call, Answer answer) {
-        boolean choicesIgnored = call instanceof PlacementCall.Query(var ask, var selection)
-                && answer instanceof Report report
-                && (!selection.isEmpty() && report.choices() == null
-                        || selection.fresh() && report.fresh() == null
-                        || selection.isEarlyStart() && report.earlyStarts() == null);
-        return choicesIgnored && answer.reply() instanceof PlacementReply.OfAgent(NodeAnswer.Report report)
-                ? new PlacementReply.OfAgent(report.withProblem(Optional.of(CHOICES_UNSUPPORTED)))
+        Optional<Message> problem = call instanceof PlacementCall.Query query && answer instanceof Report json
+                ? findUnsupported(query.selection(), json)
+                : Optional.empty();
+        return problem.isPresent() && answer.reply() instanceof PlacementReply.OfAgent(NodeAnswer.Report report)
+                ? new PlacementReply.OfAgent(report.withProblem(problem))
                 : answer.reply();
+    }
+
+    private static Optional<Message> findUnsupported(Selection selection, Report report) {
+        if (selection.job().isPresent() && report.jobs() == null) return Optional.of(JOBS_UNSUPPORTED);
+        boolean isIgnored = !selection.isEmpty() && report.choices() == null
+                || selection.fresh() && report.fresh() == null
+                || selection.isEarlyStart() && report.earlyStarts() == null;
+        return isIgnored ? Optional.of(CHOICES_UNSUPPORTED) : Optional.empty();
     }
 
     static Answer toJson(PlacementReply reply) {
@@ -473,6 +494,7 @@ final class PlacementMessages {
                         report.canceled(),
                         report.warm(),
                         report.problem().map(Message::text).orElse(null),
+                        true,
                         true,
                         true,
                         true,

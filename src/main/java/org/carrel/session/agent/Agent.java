@@ -93,6 +93,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     private final WarmSessionSupervisor warmSupervisor;
     private final FileChannel lock;
     private final long epoch;
+    private final List<Session> adoptedJobs;
 
     /// @param launchers the launchers in order of preference. Each app uses the first launcher that supports it.
     ///     The agent does not close the launchers
@@ -209,8 +210,12 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.epoch = agentContext.journal().incrementEpoch(agentContext.disk()::recordFailure);
         SessionAdoption adoption = new SessionAdoption(agentContext, users);
         NodeRules rules = settings.rules();
-        NodeState.Step start =
-                NodeDrain.restore(agentContext, NodeState.adopting(rules, epoch, adoption.adopt(), now), now);
+        List<NodeState.Adopted> adopted = adoption.adopt();
+        this.adoptedJobs = adopted.stream()
+                .map(NodeState.Adopted::session)
+                .filter(Session::isJob)
+                .toList();
+        NodeState.Step start = NodeDrain.restore(agentContext, NodeState.adopting(rules, epoch, adopted, now), now);
         this.orphans = new OrphanWorkloads(agentContext, adoption.orphans());
         this.parentSupervisor = new ForkParentSupervisor(agentContext, viewPublisher, appCatalog);
         this.warmSupervisor = new WarmSessionSupervisor(agentContext, viewPublisher, appCatalog, parentSupervisor);
@@ -280,6 +285,11 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     @Override
     public Optional<NodeAnswer> answer(PlacementCall call) throws InterruptedException {
         return newSessions.answer(call);
+    }
+
+    /// Returns the jobs as they were found at startup. After a long downtime, an ended job appears in no view.
+    public List<Session> adoptedJobs() {
+        return adoptedJobs;
     }
 
     @Override

@@ -99,6 +99,7 @@ final class EffectRunner implements AutoCloseable {
                 session.owner(),
                 took.toMillis());
         if (!session.owner().is(Role.ITSELF)
+                && !session.isJob()
                 && sessionRuntime.record().warmSince().isEmpty()) startTimes.add(session.app(), took.toMillis());
         if (session.state() instanceof Ready(var workload))
             agentContext.capability(workload.handle(), LocalProcesses.class).ifPresent(processes -> {

@@ -51,10 +51,13 @@ final class MemoryEstimator {
         boolean isInternal = session.owner().is(Role.ITSELF);
         boolean isOpen = isReady
                 && !session.isUnclaimed()
-                && (wasVisited || isInternal || session.owner().is(Role.SHARED));
+                && (wasVisited
+                        || session.isJob()
+                        || isInternal
+                        || session.owner().is(Role.SHARED));
         Instant openedAt = !isOpen ? now : before == null ? session.since() : before.openedAt();
         // The parent of forked sessions is much larger than they are.
-        boolean isTypical = isReady && (!isInternal || ServiceKeys.isApiProcess(session.key()));
+        boolean isTypical = isReady && !session.isJob() && (!isInternal || ServiceKeys.isApiProcess(session.key()));
         peaks.put(
                 session.id(),
                 new Peak(session.app(), bytes, at, openedAt, !now.isBefore(openedAt.plus(SETTLING_TIME)), isTypical));

@@ -38,6 +38,10 @@ final class SessionAdoption {
     private static final Logger log = LoggerFactory.getLogger(SessionAdoption.class);
     private static final Duration RESUMED_STOP_TIMEOUT = Duration.ofSeconds(60);
 
+    private static final End JOB_INTERRUPTED = End.Lost.because(Message.of(
+            "end.job-interrupted",
+            "Carrel stopped while it was launching the job; check the log to see whether the job ran"));
+
     private final AgentContext agentContext;
     private final UserStatuses users;
     private final Instant now;
@@ -155,6 +159,7 @@ final class SessionAdoption {
                     record.end().orElse(End.Lost.because(Message.of("end.unknown", "the cause is unknown"))),
                     record.endedAt().get());
         Optional<Handle> handle = record.handle();
+        if (handle.isEmpty() && record.isJob()) return endedState(record, JOB_INTERRUPTED);
         if (handle.isEmpty())
             return endedState(
                     record,

@@ -97,7 +97,7 @@ final class SessionApps {
     }
 
     private RememberedApp describe(Session session, App app) {
-        KindDriver driver = agentContext.kinds().get(session.kind());
+        KindDriver driver = agentContext.kinds().get(app.kind());
         boolean hasHome = driver != null && driver.keepsFiles(app) && !app.runsOnEngine();
         Set<Owner> homes = hasHome ? Set.of(app.storage().orElse(session.owner())) : Set.of();
         return new RememberedApp(app.audience(), AppPermissions.of(app).publishedApp(), homes);

@@ -28,6 +28,7 @@ import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Job;
 import org.carrel.domain.idle.ActivitySignals;
 import org.carrel.domain.idle.IdleDecision;
 import org.carrel.domain.idle.IdlePolicy;
@@ -317,7 +318,9 @@ final class SessionMonitor implements AutoCloseable {
                     "could not sample session usage session={} cause={}",
                     target.session().id(),
                     e.toString());
-            return target.onEngine().isPresent() ? Optional.of(sampleWithoutUsage(target)) : Optional.empty();
+            return target.onEngine().isPresent() || target.session().isJob()
+                    ? Optional.of(sampleWithoutUsage(target))
+                    : Optional.empty();
         }
     }
 
@@ -331,7 +334,7 @@ final class SessionMonitor implements AutoCloseable {
         Duration age = nonNegative(Duration.between(runtime.record().readyAt().orElse(now), now));
         IdleVerdict verdict = IdleDecision.decideWithoutUsage(idlePolicy(target), age, now);
         if (verdict instanceof IdleVerdict.Stop stop)
-            eventLoop.send(new NodeEvent.Stop(session.id(), End.Idle.because(stop.message())));
+            eventLoop.send(new NodeEvent.Stop(session.id(), End.Idle.because(reason(session, stop))));
         UsageHistory history = histories.computeIfAbsent(session.id(), _ -> new UsageHistory());
         return new Sample(
                 history.cpuPercent(),
@@ -403,8 +406,8 @@ final class SessionMonitor implements AutoCloseable {
             eventLoop.send(new NodeEvent.Stop(
                     session.id(),
                     End.Idle.because(unseenKill(session, lastInput)
-                            .map(stop.message()::then)
-                            .orElse(stop.message()))));
+                            .map(reason(session, stop)::then)
+                            .orElse(reason(session, stop)))));
         return new Sample(
                         usageHistory.cpuPercent(),
                         measurement.usage().pssBytes(),
@@ -416,6 +419,10 @@ final class SessionMonitor implements AutoCloseable {
                         measurement.activity().flatMap(Activity::project))
                 .with(stopEffect(session, measurement.working()))
                 .withOutdated(runtime.isOutdated());
+    }
+
+    private static Message reason(Session session, IdleVerdict.Stop stop) {
+        return session.job().map(Job::timeLimitMessage).orElse(stop.message());
     }
 
     private StopEffect stopEffect(Session session, boolean isWorking) {
@@ -454,6 +461,8 @@ final class SessionMonitor implements AutoCloseable {
     /// Returns the idle policy that currently applies to the session's owner. If the app has been removed from the
     /// catalog, returns the policy that applied last.
     private IdlePolicy idlePolicy(SampleTarget target) {
+        if (target.session().isJob())
+            return target.session().job().orElseThrow().idlePolicy();
         // The app's idle policy applies only to users' sessions.
         if (target.session().owner().is(Role.ITSELF))
             return target.runtime().record().idle();

@@ -187,6 +187,10 @@ record SessionRecord(
         return warmSince.orElse(since);
     }
 
+    boolean isJob() {
+        return chosen.job().isPresent();
+    }
+
     RunningSession served() {
         return new RunningSession(endpoint, secret, signOn);
     }

@@ -18,6 +18,7 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.carrel.base.http.Header;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.view.JobJson;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
@@ -120,6 +121,7 @@ final class SessionRecordFormat {
                 tree.putObject("probe").put("path", path).put("from", from).put("to", to);
             case Probe.Greeting(var prefix, var bytes) ->
                 tree.putObject("greeting").put("begins", prefix).put("bytes", bytes);
+            case Probe.None _ -> {}
         }
         record.signOn().ifPresent(signOn -> {
             ObjectNode as = tree.putObject("signOn").put("account", signOn.account());
@@ -156,6 +158,7 @@ final class SessionRecordFormat {
         if (!record.guarantees().memory()) tree.put("memoryByUse", true);
         if (!record.gpus().isEmpty()) record.gpus().forEach(tree.putArray("gpuNames")::add);
         record.chosen().unopenedUntil().ifPresent(at -> tree.put("unopenedUntil", at.toString()));
+        if (record.isJob()) tree.set("job", JSON.valueToTree(JobJson.of(record.chosen())));
         if (!record.chosen().isEmpty()) record.chosen().options().forEach(tree.putObject("chosen")::put);
         return tree;
     }
@@ -206,6 +209,12 @@ final class SessionRecordFormat {
                 optional(tree, "warmSince", at -> Instant.parse(at.asText())),
                 optional(tree, "directory", JsonNode::asText),
                 new Selection(texts(tree.path("chosen")))
+                        .withJob(optional(
+                                tree,
+                                "job",
+                                job -> Json.readOptional(job, JobJson.class)
+                                        .orElseThrow(() -> new IllegalArgumentException("unreadable job"))
+                                        .toJob()))
                         .withUnopenedUntil(optional(tree, "unopenedUntil", at -> Instant.parse(at.asText()))),
                 strings(tree.path("gpuNames")),
                 optional(tree, "account", account -> new AccountId(account.asText())),
@@ -218,6 +227,7 @@ final class SessionRecordFormat {
     }
 
     private static Probe probe(JsonNode tree) throws IOException {
+        if (tree.has("job")) return new Probe.None();
         if (tree.has("greeting"))
             return new Probe.Greeting(
                     text(tree.path("greeting"), "begins"),

@@ -10,12 +10,14 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.app.Service;
 import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.placement.PlacementCall;
+import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
@@ -24,6 +26,7 @@ import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
 import org.carrel.session.StartResult;
+import org.carrel.session.kind.JobPlan;
 import org.carrel.session.kind.KindDriver;
 
 /// Handles requests for new sessions on this node. It reports any problem that prevents the start, and otherwise asks
@@ -99,7 +102,20 @@ record SessionReserver(
                                 "on {node} {why}",
                                 agentContext.settings().node(),
                                 no)))
+                .or(() -> jobProblem(key, wanted, kind, selection))
                 .or(() -> AttachedSessionRules.findProblem(key, wanted, kind, viewPublisher.current()));
+    }
+
+    private static Optional<Message> jobProblem(
+            SessionKey key, App app, Optional<KindDriver> kind, Selection selection) {
+        if (JobKeys.isJob(key) != selection.job().isPresent())
+            return Optional.of(
+                    Message.of("start.job-name", "this session name is reserved for jobs; choose another name"));
+        if (selection.job().isEmpty()) return Optional.empty();
+        boolean isAllowed = key.owner() instanceof UserId
+                && kind.filter(it -> JobPlan.isAllowed(it, app.withSelection(selection)))
+                        .isPresent();
+        return isAllowed ? Optional.empty() : Optional.of(Job.NOT_ALLOWED);
     }
 
     private boolean isLocalReplica(SessionKey key, App app) {

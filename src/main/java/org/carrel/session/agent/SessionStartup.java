@@ -58,6 +58,7 @@ import org.carrel.launch.UserHomes;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.SessionExtras.Pieces;
 import org.carrel.session.kind.EditorEnvironment;
+import org.carrel.session.kind.JobPlan;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.KindDriver.Backend;
 import org.carrel.session.kind.KindDriver.Plan;
@@ -142,9 +143,9 @@ final class SessionStartup {
         SessionId id = session.id();
         try {
             failpoint.at("before intent");
-            KindDriver driver = Optional.ofNullable(agentContext.kinds().get(session.kind()))
+            KindDriver driver = Optional.ofNullable(agentContext.kinds().get(app.kind()))
                     .orElseThrow(() ->
-                            new LaunchException("apps of kind " + session.kind() + " cannot run on " + session.node()));
+                            new LaunchException("apps of kind " + app.kind() + " cannot run on " + session.node()));
             Launcher launcher = agentContext.launcher(app);
             if (!awaitDownloads(id, app, launcher)) return;
             Optional<UserHomes> homes = launcher.capability(UserHomes.class);
@@ -157,7 +158,8 @@ final class SessionStartup {
             }
             if (homes.isPresent() && account(app, driver.runsAs(app, session.owner()), id) instanceof UserId user)
                 sessionExtras.observer().beforeLaunch(id, user);
-            Launcher.Location location = launcher.locate(id, app, driver.endpointType(app));
+            Launcher.Location location =
+                    launcher.locate(id, app, session.isJob() ? Launcher.EndpointType.SOCKET : driver.endpointType(app));
             Endpoint endpoint = location.nodeEndpoint();
             Optional<SignOn> signOn = driver.signOn(app, session.owner());
             KindDriver.Secret secret = AgentContext.newSecret();
@@ -303,6 +305,7 @@ final class SessionStartup {
     /// may hang.
     private Plan plan(KindDriver driver, Session session, App app, Site site)
             throws LaunchException, InterruptedException {
+        if (session.isJob()) return JobPlan.of(session.job().orElseThrow(), driver, app, site);
         FileTimeouts.Work<Plan> plan = () ->
                 WorkingCopy.wrap(parentSupervisor.plan(driver, session, app, site), driver, app, session.owner(), site);
         return files.await(
@@ -391,7 +394,8 @@ final class SessionStartup {
                 agentContext.send(new NodeEvent.Gone(id, end.get()));
                 return true;
             }
-            ProbeResult attempt = probeOnce(workload, record, probeTimeout(deadline));
+            ProbeResult attempt =
+                    record.isJob() ? new ProbeResult.Success() : probeOnce(workload, record, probeTimeout(deadline));
             // The user's own startup code may take any time, and only a running session lets the user change it.
             boolean isSlow = attempt instanceof ProbeResult.BackendStarting
                     && agentContext
@@ -533,6 +537,7 @@ final class SessionStartup {
 
     private ProbeResult sendProbe(Workload workload, SessionRecord record, List<Header> inject) throws IOException {
         return switch (record.probe()) {
+            case Probe.None _ -> new ProbeResult.Success();
             case Probe.Get(var path, var from, var to) -> {
                 int status = ReadinessProbe.requestStatus("GET", workload.endpoint(), path, inject);
                 KindDriver driver = agentContext.kinds().get(record.kind());

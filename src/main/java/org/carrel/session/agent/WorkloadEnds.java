@@ -17,7 +17,10 @@ record WorkloadEnds(AgentContext agentContext) {
 
     /// Returns the end of a session that has not become ready, or empty if its workload has not ended.
     Optional<End> beforeReady(SessionId id, WorkloadStatus status) {
-        return of(id, status, false);
+        // A short job exits before Carrel has seen it run.
+        boolean hasRun = status instanceof WorkloadStatus.Exited
+                && agentContext.recordOf(id).filter(SessionRecord::isJob).isPresent();
+        return of(id, status, hasRun);
     }
 
     /// Returns the end of a session that was ready, or empty if its workload has not ended.

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.file.AtomicFile;
 import org.carrel.base.json.Json;
+import org.carrel.cluster.view.JobJson;
 import org.carrel.cluster.view.SessionChanges;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.ViewFollower;
@@ -29,6 +31,7 @@ import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.machine.Resources;
 import org.carrel.domain.session.EndParts;
 import org.carrel.domain.session.HistoryQuery;
+import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
@@ -78,9 +81,22 @@ public final class SessionHistory implements AutoCloseable {
         return found.reversed().stream().limit(query.limit()).toList();
     }
 
-    private synchronized void recordEnded(View view) {
+    public Optional<Session> findJob(SessionKey key) {
+        if (!JobKeys.isJob(key)) return Optional.empty();
+        synchronized (this) {
+            read();
+            return past.values().stream().filter(it -> it.key().equals(key)).findFirst();
+        }
+    }
+
+    private void recordEnded(View view) {
+        addEnded(changes.advanceTo(view).changed());
+    }
+
+    /// Records those sessions that have ended and are not recorded yet.
+    public synchronized void addEnded(Collection<Session> sessions) {
         read();
-        for (Session session : changes.advanceTo(view).changed())
+        for (Session session : sessions)
             if (session.state() instanceof Ended && isRecorded(session.owner()) && !past.containsKey(session.id()))
                 add(session);
     }
@@ -97,6 +113,8 @@ public final class SessionHistory implements AutoCloseable {
             else {
                 Files.write(file, bytes(line), StandardOpenOption.APPEND);
                 linesInFile++;
+                // Soon, only this line will show that the job has run.
+                if (session.isJob()) AtomicFile.sync(file);
             }
         } catch (IOException full) {
             log.warn("could not write session history session={} cause=\"{}\"", session.id(), full.toString());
@@ -179,7 +197,8 @@ public final class SessionHistory implements AutoCloseable {
             @Nullable String publishedApp,
             @Nullable String release,
             @Nullable Workspace workspace,
-            @Nullable Instant unopenedUntil) {
+            @Nullable Instant unopenedUntil,
+            @Nullable JobJson job) {
         static Line of(Session past) {
             Ended ended = (Ended) past.state();
             EndParts end = EndParts.of(ended.end());
@@ -205,7 +224,8 @@ public final class SessionHistory implements AutoCloseable {
                     past.publishedApp().orElse(null),
                     past.release().orElse(null),
                     ended.end().workspace().orElse(null),
-                    past.chosen().unopenedUntil().orElse(null));
+                    past.chosen().unopenedUntil().orElse(null),
+                    JobJson.of(past.chosen()));
         }
 
         private static String truncate(String text) {
@@ -223,7 +243,8 @@ public final class SessionHistory implements AutoCloseable {
                     new Ended(end.end().with(Optional.ofNullable(workspace)), ended),
                     Sharing.NONE,
                     new Selection(choices == null ? Map.of() : choices)
-                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil)),
+                            .withUnopenedUntil(Optional.ofNullable(unopenedUntil))
+                            .withJob(JobJson.read(job)),
                     List.of(),
                     Optional.ofNullable(account).map(AccountId::new),
                     Optional.ofNullable(publishedApp),

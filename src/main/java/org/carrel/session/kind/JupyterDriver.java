@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Embedding;
@@ -60,6 +61,7 @@ public final class JupyterDriver implements KindDriver {
 
     private static final String LAB = "jupyter-lab";
     private static final String NOTEBOOK = "jupyter-notebook";
+    private static final Pattern PROGRAMS = Pattern.compile("jupyter(-?lab|-notebook|-nbclassic)?");
     /// The directories of Anaconda and The Littlest JupyterHub, which are not on the `PATH` of system services.
     private static final List<String> EXTRA_DIRECTORIES =
             List.of("/opt/conda/bin", "/opt/miniconda3/bin", "/opt/anaconda3/bin", "/opt/tljh/user/bin");
@@ -111,20 +113,14 @@ public final class JupyterDriver implements KindDriver {
     @Override
     public Plan plan(App app, Site site) {
         String socket = KindDriver.socketOf(site);
-        Map<String, String> environment = new TreeMap<>(app.environment());
+        Map<String, String> environment = environment(app);
         // The directory needs a short path, because kernels create sockets in it and socket paths are limited to 107
         // bytes.
         environment.put(
                 "JUPYTER_RUNTIME_DIR", Path.of(socket).resolveSibling("j").toString());
-        // The server prefers the machine's packages to the user's own; see `SessionPackages`.
-        environment.putIfAbsent("CARREL_JUPYTER_SERVER", "1");
         Map<String, String> files = new TreeMap<>(Map.of(CONFIGURATION, configuration(app, site, socket)));
         List<String> argv = new ArrayList<>();
         if (AppLocation.usesLocalPrograms(app)) {
-            // R installs into its first library, so the personal one comes first. R expands %p and %v (?.libPaths).
-            installedPrograms
-                    .rLibrary()
-                    .ifPresent(library -> environment.putIfAbsent("R_LIBS_USER", "~/R/%p-library/%v:" + library));
             argv.addAll(command(app));
         } else {
             files.putAll(FIND_JUPYTER_FILES);
@@ -139,6 +135,24 @@ public final class JupyterDriver implements KindDriver {
                 files,
                 List.of(authorization(site.secret())),
                 new Probe.Get(site.prefix() + "/api", 200, 200));
+    }
+
+    @Override
+    public Optional<EditorTerminal> terminal(App app) {
+        List<String> command = AppLocation.usesLocalPrograms(app) ? command(app) : app.command();
+        return EditorTerminal.of(command.isEmpty() ? List.of(LAB) : command, PROGRAMS, environment(app));
+    }
+
+    private Map<String, String> environment(App app) {
+        Map<String, String> environment = new TreeMap<>(app.environment());
+        // The server prefers the machine's packages to the user's own; see `SessionPackages`.
+        environment.putIfAbsent("CARREL_JUPYTER_SERVER", "1");
+        // R installs into its first library, so the personal one comes first. R expands %p and %v (?.libPaths).
+        if (AppLocation.usesLocalPrograms(app))
+            installedPrograms
+                    .rLibrary()
+                    .ifPresent(library -> environment.putIfAbsent("R_LIBS_USER", "~/R/%p-library/%v:" + library));
+        return environment;
     }
 
     /// Returns the command that starts Jupyter. The app's `command` setting may give a program's path or only its

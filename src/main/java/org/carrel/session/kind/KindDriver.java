@@ -85,6 +85,11 @@ public interface KindDriver {
     /// Returns the plan for starting a session. The same arguments must always produce the same plan.
     Plan plan(App app, Site site);
 
+    /// Describes the terminal of an editor. Returns empty unless the app is known to give its user a shell.
+    default Optional<EditorTerminal> terminal(App app) {
+        return Optional.empty();
+    }
+
     /// Returns the plans for forking the app's sessions from a parent, or empty if each session starts as a new
     /// process.
     default Optional<Forking> forking(App app) {
@@ -287,6 +292,9 @@ public interface KindDriver {
 
     /// The check that determines whether a session is ready.
     sealed interface Probe {
+        /// The session serves nothing, and is ready as soon as its process runs.
+        record None() implements Probe {}
+
         /// Sends an HTTP GET with the headers in `Plan.inject`. The probe succeeds if the response status is
         /// between `statusFrom` and `statusTo`, inclusive.
         record Get(String path, int statusFrom, int statusTo) implements Probe {}

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.carrel.base.http.Header;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.Attachment;
@@ -156,6 +157,11 @@ public final class RStudioDriver implements KindDriver {
         if (!keepsWorkspace(app)) variables.put("CARREL_TEMPORARY_HOME", "1");
         if (app.attachment().isPresent()) return new Plan(List.of(), variables, "", Map.of(), List.of(), FIRST_PAGE);
         return PerSessionRserver.plan(app.with(variables), site, rserver(app), FIRST_PAGE, usesCarrelsAccount(app));
+    }
+
+    @Override
+    public Optional<EditorTerminal> terminal(App app) {
+        return EditorTerminal.of(rserver(app), Pattern.compile(PROGRAM), app.environment());
     }
 
     /// Returns whether a launched server runs under the same account as Carrel.

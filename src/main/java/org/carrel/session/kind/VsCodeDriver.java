@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.carrel.domain.app.App;
 import org.carrel.domain.idle.SleepRules;
 import org.carrel.domain.kind.KindId;
@@ -80,6 +81,11 @@ public final class VsCodeDriver implements KindDriver {
     @Override
     public Map<String, String> environmentForSleep() {
         return Map.of("CODE_SERVER_RECONNECTION_GRACE_TIME", Long.toString(SleepRules.EXTENDED_TIMEOUT.toSeconds()));
+    }
+
+    @Override
+    public Optional<EditorTerminal> terminal(App app) {
+        return EditorTerminal.of(command(app), Pattern.compile(PROGRAM), app.environment());
     }
 
     private List<String> command(App app) {

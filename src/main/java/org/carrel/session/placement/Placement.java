@@ -194,6 +194,7 @@ final class Placement {
     }
 
     private boolean finishIfCanceled(@Nullable PlacementEvent event) {
+        if (event instanceof PlacementEvent.StartElsewhere && !deferred.contains(event)) deferred.add(event);
         if (!isCancellation(event)) return false;
         publish(new PlacementStage.Finished(new PlacementOutcome.Abandoned(PlacementOutcome.Abandoned.CANCELED)));
         return true;

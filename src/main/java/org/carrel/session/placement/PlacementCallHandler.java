@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.machine.NodeName;
@@ -17,6 +18,7 @@ import org.carrel.domain.placement.KeyLockCall;
 import org.carrel.domain.placement.PlacementCall;
 import org.carrel.domain.placement.PlacementReply;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.session.Homes;
 import org.carrel.session.Reservations;
@@ -30,6 +32,7 @@ public final class PlacementCallHandler {
     private final InstantSource time;
     private final List<BiConsumer<Session, Duration>> grantListeners = new CopyOnWriteArrayList<>();
     private KeyLock keyLock;
+    private volatile Function<SessionKey, Optional<Session>> pastJobs = _ -> Optional.empty();
     private volatile @Nullable QuotaServer quotaServer;
 
     /// @param time a monotonic clock
@@ -44,6 +47,11 @@ public final class PlacementCallHandler {
     /// @param views a gateway's views, which include the sessions of all nodes
     public void enableQuotaServer(Views views, AppCatalog appCatalog) {
         quotaServer = new QuotaServer(views, appCatalog, time);
+    }
+
+    /// Sets where to find the jobs that the agent no longer lists, so that a late request cannot repeat them.
+    public void findPastJobsWith(Function<SessionKey, Optional<Session>> lookup) {
+        pastJobs = lookup;
     }
 
     /// Reports each session that this node grants, with the time that its request was queued. The listener must not
@@ -65,6 +73,7 @@ public final class PlacementCallHandler {
                 Optional.ofNullable(quotaServer).map(it -> new PlacementReply.OfQuota(it.handle(quota)));
             case PlacementCall.Query look ->
                 agent.answer(look)
+                        .map(answer -> withPastJob(answer, look.query().key()))
                         .map(answer -> withProblem(
                                 answer, homes.homeProblem(look.query().key())))
                         .map(PlacementReply.OfAgent::new);
@@ -75,6 +84,13 @@ public final class PlacementCallHandler {
                         : Optional.empty();
             case PlacementCall.Withdraw withdraw -> agent.answer(withdraw).map(PlacementReply.OfAgent::new);
         };
+    }
+
+    private NodeAnswer withPastJob(NodeAnswer answer, SessionKey key) {
+        return answer instanceof NodeAnswer.Report report
+                        && report.existingSession().isEmpty()
+                ? pastJobs.apply(key).map(report::withExisting).orElse(report)
+                : answer;
     }
 
     private static NodeAnswer withProblem(NodeAnswer answer, Optional<Message> problem) {
@@ -88,6 +104,8 @@ public final class PlacementCallHandler {
     /// Checks that this node can use the user's home directory, and then reserves the session. The check is
     /// necessary because the calling gateway may have outdated information about where the directory is.
     private Optional<NodeAnswer> reserve(PlacementCall.Reserve reserve) throws InterruptedException {
+        Optional<Session> past = pastJobs.apply(reserve.key());
+        if (past.isPresent()) return past.map(NodeAnswer.Existing::new);
         Optional<Message> problem = homes.homeProblem(reserve.key());
         if (problem.isPresent()) return Optional.of(new NodeAnswer.Impossible(problem.get()));
         Optional<NodeAnswer> answer = agent.answer(reserve);

@@ -17,6 +17,7 @@ import org.carrel.base.http.RequestId;
 import org.carrel.cluster.AllowedOptions;
 import org.carrel.cluster.Nodes;
 import org.carrel.cluster.view.StartOutlook;
+import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
@@ -217,7 +218,8 @@ public final class Placements implements Starts, AutoCloseable {
         else if (open.size() >= MAX_PLACEMENTS || countOpen(start.key().owner()) >= MAX_PLACEMENTS_PER_USER)
             return new StartResult.Full(QuotaClient.OVERLOADED, RETRY);
         else {
-            Optional<StartResult> objection = quotaClient.check(start, app);
+            Optional<StartResult> objection = request.isJob() ? checkRepeatedJob(start) : Optional.empty();
+            if (objection.isEmpty()) objection = quotaClient.check(start, app);
             if (objection.isPresent()) return objection.get();
             known = open.putIfAbsent(ticket, fresh);
             if (known != null) placement = known;
@@ -239,6 +241,22 @@ public final class Placements implements Starts, AutoCloseable {
         if (placementStage instanceof PlacementStage.Queued)
             refusedStarts.onRefused(request, nodeTracker.current().candidates(request));
         return new StartResult.Full(describeDelay(placementStage, placement.request()), RETRY);
+    }
+
+    /// Returns a known job regardless of quotas. A repeated request also waits for the former members that this node
+    /// has not seen since its start, because a placement asks only the current members.
+    private Optional<StartResult> checkRepeatedJob(SessionRequest start) {
+        View view = views.current();
+        Optional<StartResult> known =
+                view.table().ofKey(start.key()).findFirst().map(StartResult.Existing::new);
+        if (known.isPresent()
+                || start.elsewhere()
+                || context.ready().isReady() && view.absent().isEmpty()) return known;
+        PlacementStage stage = new PlacementStage.Looking();
+        return Optional.of(
+                start.waits()
+                        ? new StartResult.Waiting(stage, STATUS_INTERVAL)
+                        : new StartResult.Full(stage.message(), RETRY));
     }
 
     @Override

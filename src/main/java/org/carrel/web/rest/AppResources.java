@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.AppInfo;
@@ -34,7 +35,12 @@ import org.jspecify.annotations.Nullable;
 /// Provides the REST endpoints for the app catalog. If the caller has no access to an app, the endpoints treat the app
 /// as nonexistent.
 public record AppResources(
-        AppCatalog appCatalog, Documents documents, Sessions sessions, Starts starts, ChoiceMapper choices) {
+        AppCatalog appCatalog,
+        Documents documents,
+        Sessions sessions,
+        Starts starts,
+        ChoiceMapper choices,
+        Predicate<App> runsJobs) {
 
     public List<Route> routes() {
         return List.of(
@@ -169,7 +175,8 @@ public record AppResources(
                 app.audience().sharing().administrators() ? true : null,
                 problem.map(Message::toField).orElse(null),
                 documentId,
-                appCatalog.runFailedAt(app.id()).orElse(null));
+                appCatalog.runFailedAt(app.id()).orElse(null),
+                runsJobs.test(app) ? true : null);
     }
 
     /// Returns an error message if no node is large enough for the app. If the app offers choices, such as the
@@ -193,6 +200,7 @@ public record AppResources(
                 logoUrl(app.id()),
                 null,
                 app.category().orElse(null),
+                null,
                 null,
                 null,
                 null,

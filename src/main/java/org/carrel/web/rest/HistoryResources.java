@@ -40,6 +40,7 @@ public record HistoryResources(History history, Views views, AppCatalog catalog,
                         "failed",
                         Type.BOOLEAN,
                         "return only sessions that had an error; the latest 5,000 sessions are searched")
+                .parameter("jobs", Type.BOOLEAN, "return only jobs; the latest 5,000 sessions are searched")
                 .parameter(
                         "all",
                         Type.BOOLEAN,
@@ -63,8 +64,12 @@ public record HistoryResources(History history, Views views, AppCatalog catalog,
                 day.from(),
                 day.until(),
                 apiCall.number("most", DEFAULT_LIMIT, 1, HistoryQuery.MAX_LIMIT));
-        History.Found found =
-                apiCall.flag("failed") ? history.search(query, mapper::hasFailed, query.limit()) : history.find(query);
+        boolean onlyFailed = apiCall.flag("failed");
+        boolean onlyJobs = apiCall.flag("jobs");
+        History.Found found = onlyFailed || onlyJobs
+                ? history.search(
+                        query, it -> (!onlyFailed || mapper.hasFailed(it)) && (!onlyJobs || it.isJob()), query.limit())
+                : history.find(query);
         View view = views.current();
         return ApiCall.json(
                 200,

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.carrel.api.JobInfo;
 import org.carrel.api.OutOfMemoryInfo;
 import org.carrel.api.ProgressInfo;
 import org.carrel.api.QueueInfo;
@@ -18,6 +19,7 @@ import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.cluster.view.Sample;
 import org.carrel.cluster.view.View;
 import org.carrel.config.catalog.AppCatalog;
+import org.carrel.domain.app.Job;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.idle.IdleVerdict;
 import org.carrel.domain.kind.KindId;
@@ -114,7 +116,19 @@ public record SessionMapper(
                 orNull(sleep.map(Sleep::since)),
                 orNull(sleep.map(Sleep::swapBytes)),
                 orNull(sample.filter(Sample::isOutdated).map(_ -> true)),
-                reasonMessage(session));
+                reasonMessage(session),
+                orNull(session.job().map(job -> toInfo(job, session, viewer.principal()))));
+    }
+
+    private static JobInfo toInfo(Job job, Session session, Principal viewer) {
+        boolean showsCommand = viewer.isAdmin() || viewer.user().equals(session.owner());
+        return new JobInfo(
+                showsCommand ? job.command() : null,
+                showsCommand ? job.directory() : null,
+                job.timeLimit().toSeconds(),
+                session.state() instanceof SessionState.Ended(End.Exited exited, var _)
+                        ? (Integer) exited.status()
+                        : null);
     }
 
     public static @Nullable Message reasonMessage(Session session) {

@@ -30,6 +30,9 @@ public final class SessionRequestAudit {
         Entry entry = Entry.of(EventType.SESSION_ASKED, session.owner(), outcome)
                 .with("session", session.id())
                 .with("app", session.app());
+        // The arguments are left out, because they may contain a password.
+        if (session.isJob())
+            entry = entry.with("job", session.job().orElseThrow().command().getFirst());
         return session.chosen().isEmpty() ? entry : entry.with("choices", session.chosen());
     }
 

@@ -206,11 +206,7 @@ public record SessionResources(
     }
 
     private Answer start(ApiCall apiCall) throws IOException, InterruptedException {
-        if (apiCall.request().authMethod() == AuthMethod.LOCAL)
-            throw apiCall.refuse(
-                    403,
-                    "the node's local socket does not tell Carrel which"
-                            + " user you are; send a token with this request");
+        requireUser(apiCall);
         StartRequest body = apiCall.body(StartRequest.class);
         SessionKey key = key(body.app(), body.name(), apiCall, appCatalog);
         SessionRequest request = toSessionRequest(key, body, apiCall);
@@ -223,6 +219,19 @@ public record SessionResources(
         if (document.isPresent()) return document.get();
         if (unreachable.isPresent() && !request.elsewhere() && !request.waits())
             return UnreachableSessionErrors.cannotReopen(apiCall.head(), unreachable.get(), view);
+        return submit(request, apiCall);
+    }
+
+    static void requireUser(ApiCall apiCall) {
+        if (apiCall.request().authMethod() == AuthMethod.LOCAL)
+            throw apiCall.refuse(
+                    403,
+                    "the node's local socket does not tell Carrel which"
+                            + " user you are; send a token with this request");
+    }
+
+    Answer submit(SessionRequest request, ApiCall apiCall) throws InterruptedException {
+        SessionKey key = request.key();
         StartResult result = starts.start(request);
         audit.note(SessionRequestAudit.entry(key, result).withRequest(apiCall.head()));
         Answer.Whole answer = switch (result) {
@@ -240,7 +249,7 @@ public record SessionResources(
                 ProblemResponses.retry(apiCall.head(), 503, "full", shortage, wait);
             case StartResult.Waiting waiting ->
                 ProblemResponses.waiting(
-                        apiCall.head(), waiting, ticket(body, apiCall).value());
+                        apiCall.head(), waiting, request.ticket().value());
             case StartResult.Limited(var excess) ->
                 ProblemResponses.limited(apiCall.head(), excess, key, views.current());
             case StartResult.Draining() ->
@@ -251,7 +260,7 @@ public record SessionResources(
                         "this server is not accepting new sessions right now",
                         DRAINING_RETRY);
             case StartResult.Impossible(var reason) ->
-                isUnknown(body.node())
+                request.on().filter(this::isUnknown).isPresent()
                         ? ProblemResponses.withCode(
                                 apiCall.head(), 404, "no-such-node", NotFoundErrors.nodeNotFound(views.current()))
                         : ProblemResponses.withCode(apiCall.head(), 409, "impossible", reason);
@@ -269,8 +278,8 @@ public record SessionResources(
     /// Returns whether the node name in a session request is unknown. Shortly after startup, this gateway does not
     /// know all nodes yet, so an early check could reject a valid name. The check therefore runs only after the
     /// session request has failed.
-    private boolean isUnknown(@Nullable String node) {
-        return node != null && NotFoundErrors.findNode(views.current(), node).isEmpty();
+    private boolean isUnknown(NodeName node) {
+        return NotFoundErrors.findNode(views.current(), node.value()).isEmpty();
     }
 
     private SessionRequest toSessionRequest(SessionKey key, StartRequest body, ApiCall apiCall) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.carrel.base.json.Json;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.kind.KindId;
 import org.carrel.domain.machine.Capacity;
@@ -246,6 +247,7 @@ class PlacementMessagesTest {
                 null,
                 null,
                 null,
+                null,
                 null);
         List<PlacementCall> looks =
                 calls().filter(PlacementCall.Query.class::isInstance).toList();
@@ -261,6 +263,11 @@ class PlacementMessagesTest {
                 Selection.NONE.withUnopenedUntil(Optional.of(Instant.EPOCH)));
         assertThat(problem(PlacementMessages.reply(early, older))).isPresent();
         assertThat(PlacementMessages.toJson(early).call()).isEqualTo(early);
+        PlacementCall job = new PlacementCall.Query(
+                ((PlacementCall.Query) looks.getFirst()).query(),
+                Selection.NONE.withJob(Optional.of(new Job(List.of("make"), "thesis", Job.DEFAULT_TIME_LIMIT))));
+        assertThat(problem(PlacementMessages.reply(job, older)).orElseThrow()).contains("without jobs");
+        assertThat(PlacementMessages.toJson(job).call()).isEqualTo(job);
     }
 
     private static Optional<String> problem(PlacementReply reply) {

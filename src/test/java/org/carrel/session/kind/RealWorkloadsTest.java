@@ -93,6 +93,7 @@ class RealWorkloadsTest {
 
     private boolean answers(Probe probe) {
         return switch (probe) {
+            case KindDriver.Probe.None _ -> throw new AssertionError("only jobs have no probe");
             case Probe.Get(var path, var from, var to) -> status(path) == from;
             case Probe.Greeting(var prefix, var bytes) -> {
                 try (RawRserveClient qap = RawRserveClient.connect(endpoint())) {

@@ -262,6 +262,7 @@ class OpenApiTest {
         if (route.id().equals("grantMore")) return request.json("{\"seconds\":3600}");
         if (route.id().equals("answerJoinRequest")) return request.json("{\"yes\":true}");
         if (route.id().equals("resizePool")) return request.json("{\"max\":5}");
+        if (route.id().equals("startJob")) return request.json("{\"app\":\"faithful\",\"command\":[\"id\"]}");
         if (route.id().equals("launchService")) return request.json("{\"copies\":1}");
         return route.id().equals("startSession") ? request.json("{\"app\":\"faithful\"}") : request;
     }

@@ -26,6 +26,7 @@ import org.carrel.api.WrittenFilesInfo;
 import org.carrel.auth.Account;
 import org.carrel.auth.identity.Accounts;
 import org.carrel.auth.identity.Identities;
+import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.Alert;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.audit.AuditLine;
@@ -217,19 +218,20 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         History history = new History(agent, this::at);
         List<Route> routes = new ArrayList<>();
         var documents = new DocumentSessions(Documents.NONE, sessionMapper, new NodeName("n1"), () -> FakeAgent.NOW);
-        routes.addAll(
-                new AppResources(agent, Documents.NONE, agent, agent, new ChoiceMapper(new Prices(50_000, 20_000)))
-                        .routes());
-        routes.addAll(new SessionResources(
-                        agent,
-                        agent,
-                        new EndedSessionLogs(history, this::at),
-                        agent,
-                        agent,
-                        sessionMapper,
-                        documents,
-                        audited::add)
+        routes.addAll(new AppResources(
+                        agent, Documents.NONE, agent, agent, new ChoiceMapper(new Prices(50_000, 20_000)), _ -> false)
                 .routes());
+        var sessionResources = new SessionResources(
+                agent,
+                agent,
+                new EndedSessionLogs(history, this::at),
+                agent,
+                agent,
+                sessionMapper,
+                documents,
+                audited::add);
+        routes.addAll(sessionResources.routes());
+        routes.addAll(new JobResources(sessionResources, _ -> true, UserStatuses.NONE).routes());
         routes.addAll(new WrittenFileResources(agent, agent, this::at, audited::add).routes());
         routes.addAll(new HistoryResources(history, agent, agent, sessionMapper, ledger.zone()).routes());
         routes.addAll(reports.routes);

@@ -142,6 +142,7 @@ public record Rosters(
     boolean includes(Course course, Session session) {
         return session.owner() instanceof UserId user
                 && !session.isUnopened()
+                && !session.isJob()
                 && session.publishedApp().isEmpty()
                 && appsOf(course).stream().anyMatch(app -> app.id().equals(session.app()))
                 && session.account()
