@@ -289,7 +289,7 @@ scenario_container_kinds() {
 }
 
 # A lecturer imports and helps a class in a browser, and cannot sign in as a student.
-scenario_lecturer() { junit LecturerScenarioTest; }
+scenario_lecturer() { junit LecturerScenarioTest,ForgottenPasswordTest; }
 
 # A lecturer hands out a notebook to 60 students on three nodes, and collects it while a node is down.
 scenario_assignments() { junit AssignmentScenarioTest "students=$(size 60 12)"; }

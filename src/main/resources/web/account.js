@@ -1,4 +1,5 @@
-// The account page, where users change their password and manage their API tokens.
+// The account page, where users change their email address and password, and manage their API tokens.
+import { emailSection, showEmail } from "./accountemail.js";
 import { facts, list, me as askMe, post, prove, remove } from "./api.js";
 import { proven } from "./confirm.js";
 import { fill, h } from "./dom.js";
@@ -19,6 +20,7 @@ main.append(
   h("h1", {}, t("account.title")),
   h("p.soft", {}, t("frame.signed-in", { user: me.user })),
   ...(asked.has("token") ? [commandQuestion()] : asked.has("client") ? [clientQuestion()] : []),
+  emailSection,
   h("section.sheet.account", { "aria-labelledby": "password-title" }, h("h2", { id: "password-title" }, t("account.password")), password === "here" ? passwordForm() : h("p", {}, t(`account.password.${password}`))),
   h(
     "section.sheet.account",
@@ -44,6 +46,11 @@ main.append(
   ),
 );
 showTokens();
+showEmail();
+if (asked.has("reset")) {
+  history.replaceState(null, "", location.pathname);
+  toast(t("account.changed"));
+}
 
 function passwordForm() {
   const form = /** @type {HTMLFormElement} */ (
@@ -68,6 +75,7 @@ function passwordForm() {
       await askMe();
       form.reset();
       toast(t("account.changed"));
+      await showEmail();
     } catch (trouble) {
       say(trouble);
     }

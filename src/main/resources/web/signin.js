@@ -33,6 +33,7 @@ main.append(
     password,
     h("input", { type: "hidden", name: "next", value: next + section }),
     button,
+    h("a.signin-link", { href: "/forgot-password" }, t("signin.forgot")),
   ),
 );
 password.querySelector(".field-box").append(reveal());
@@ -53,7 +54,7 @@ function field(name, autocomplete, attributes) {
   return h(
     "div.field",
     {},
-    h("label", { for: name }, t(`signin.${name}`)),
+    h("label", { for: name }, t(name === "user" ? "signin.user-or-address" : "signin.password")),
     h(
       "div.field-box",
       {},

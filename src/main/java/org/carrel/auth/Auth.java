@@ -71,11 +71,16 @@ public final class Auth {
         portal = new PortalCookie(signer, clock);
         OriginCookie origins = new OriginCookie(signer, clock);
         visitors = new VisitorCookie(signer, clock);
-        signIn = new SignInService(
-                methods.authenticators(), methods.enrolments(), new LoginThrottle(clock), userDirectory, audit);
         FrameCookie framed = new FrameCookie(signer, clock);
         identities = new RequestAuthenticator(
                 userDirectory, accounts, tokens, portal, origins, visitors, framed, revocations, methods.proxies());
+        signIn = new SignInService(
+                methods.authenticators(),
+                methods.enrolments(),
+                new LoginThrottle(clock),
+                userDirectory,
+                identities::noteAuthenticated,
+                audit);
         proxySignIn = new ProxySignIn(methods.proxies(), signIn, identities, portal, revocations);
         csrf = new Csrf(signer, identities);
         confirmations = new Confirmations(signer, identities, clock);

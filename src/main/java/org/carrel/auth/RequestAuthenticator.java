@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.carrel.auth.AuthCookies.Found;
 import org.carrel.auth.identity.Accounts;
@@ -41,6 +42,7 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
     private final FrameCookie frames;
     private final Revocations revocations;
     private final ProxyClaims proxies;
+    private volatile Consumer<UserId> listener = _ -> {};
 
     RequestAuthenticator(
             UserDirectory userDirectory,
@@ -61,6 +63,15 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
         this.frames = frames;
         this.revocations = revocations;
         this.proxies = proxies;
+    }
+
+    /// Sets the one listener that is called whenever a user presents a valid credential. It must not block.
+    public void onAuthenticated(Consumer<UserId> listener) {
+        this.listener = listener;
+    }
+
+    void noteAuthenticated(Owner owner) {
+        if (owner instanceof UserId user) listener.accept(user);
     }
 
     @Override
@@ -135,6 +146,7 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
     }
 
     private Login login(Tokens.Holder holder, Account account) {
+        noteAuthenticated(account.user());
         Principal principal = account.principal(holder.scopes());
         return new Login(principal, tokenStatus(holder.digest(), principal));
     }
@@ -159,6 +171,7 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
     public Optional<Login> byCertificate(UserId named, Instant issued) {
         BooleanSupplier isOwn = () -> accounts.owns(named, accounts.idAt(named, issued));
         return userDirectory.find(named).filter(_ -> isOwn.getAsBoolean()).map(account -> {
+            noteAuthenticated(named);
             Principal principal = account.principal(Set.of(Scope.USE));
             return new Login(
                     principal,
@@ -189,8 +202,10 @@ public final class RequestAuthenticator implements Identities, ClientLogins, Sig
     }
 
     private Optional<Identity> known(SignedIn signedIn) {
-        return principal(signedIn)
-                .map(principal -> new Identity.Known(principal, AuthMethod.COOKIE, signInStatus(signedIn, principal)));
+        return principal(signedIn).map(principal -> {
+            noteAuthenticated(principal.user());
+            return new Identity.Known(principal, AuthMethod.COOKIE, signInStatus(signedIn, principal));
+        });
     }
 
     /// The frame cookie is valid only for sessions, never for the portal's pages or API.

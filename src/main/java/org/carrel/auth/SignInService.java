@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.carrel.auth.Authenticator.Credentials;
 import org.carrel.auth.Authenticator.Restriction;
 import org.carrel.auth.Authenticator.Verdict;
@@ -36,6 +37,7 @@ public final class SignInService {
     private final LoginThrottle loginThrottle;
     private final Enrolments enrolments;
     private final UserDirectory userDirectory;
+    private final Consumer<UserId> onSignIn;
     private final Audit audit;
     private final Semaphore permits = new Semaphore(MAX_WAITING);
     private final Semaphore providerPermits = new Semaphore(MAX_WAITING_FOR_PROVIDERS);
@@ -47,11 +49,13 @@ public final class SignInService {
             Enrolments enrolments,
             LoginThrottle loginThrottle,
             UserDirectory userDirectory,
+            Consumer<UserId> onSignIn,
             Audit audit) {
         this.authenticators = List.copyOf(authenticators);
         this.enrolments = enrolments;
         this.loginThrottle = loginThrottle;
         this.userDirectory = userDirectory;
+        this.onSignIn = onSignIn;
         this.audit = audit;
     }
 
@@ -230,6 +234,7 @@ public final class SignInService {
             Account account, Credentials credentials, Authenticator authenticator, InetAddress from) {
         loginThrottle.succeeded(credentials.name(), from);
         LOG.info("signed in user={} from={} by={}", account.user(), from.getHostAddress(), authenticator.name());
+        onSignIn.accept(account.user());
         return new Outcome.Success(account);
     }
 

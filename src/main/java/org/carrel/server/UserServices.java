@@ -115,6 +115,7 @@ public final class UserServices {
                                         Stream.of(new FileAuthenticator(
                                                 file,
                                                 registry::passwordEntry,
+                                                registry::nameByListedAddress,
                                                 directory,
                                                 administration::mustSignInAtProvider)),
                                         passwordProviders.stream())

@@ -1,5 +1,5 @@
 // The card of a course that the user is in or is invited to.
-import { facts, post, remove } from "./api.js";
+import { post, remove } from "./api.js";
 import { h } from "./dom.js";
 import { confirm } from "./frame.js";
 import { t, userName } from "./words.js";
@@ -13,19 +13,18 @@ export function membershipCard({ id, title, role, accepted, lecturers, unconfirm
   const button = (/** @type {string} */ kind, /** @type {string} */ key, /** @type {() => Promise<unknown>} */ work) => h(`button.${kind}`, { key, type: "button", "aria-label": `${t(key)}: ${title}`, onclick: () => act(work) }, t(key));
   const accept = () => post(path).then(() => location.assign(`/courses/${id}`));
   const leave = async () => (await confirm(t("class.leave-title", { title }), t("class.leave-what"), t("class.leave"))) && remove(path);
-  const confirmAddress = async () => (await import("./confirm.js")).proven(facts().me.user, () => post(`${path}/address`));
   return h(
     "article.sheet.course",
     { key: `member-${id}` },
     h("h2", {}, title),
     h("p.soft", {}, t(`class.role.${role}`), lecturers.length > 0 && ` · ${t("class.taught-by", { names: lecturers.map(userName).join(", ") })}`),
     !accepted && h("p", {}, t("class.invitation"), role === "student" && ` ${t("class.consent")}`),
-    unconfirmedAddress && h("p", {}, t("class.address", { address: unconfirmedAddress })),
+    unconfirmedAddress && h("p", {}, t("class.address")),
     h(
       "div.row",
       {},
       accepted
-        ? [courseLink(id, title), unconfirmedAddress && button("plain", "class.confirm-address", confirmAddress), button("quiet", "class.leave", leave)]
+        ? [courseLink(id, title), unconfirmedAddress && h("a.button.plain", { key: "address", href: "/account#email" }, t("class.confirm-address")), button("quiet", "class.leave", leave)]
         : [button("primary", "class.accept", accept), button("plain", "class.decline", () => remove(path))],
     ),
   );

@@ -6,7 +6,6 @@ import { locale, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Info a REST resource */
 
-const MAX_ADDRESS_LENGTH = 254;
 const times = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "medium" });
 const guid = location.pathname.split("/")[2];
 const code = new URLSearchParams(location.search).get("confirm");
@@ -14,21 +13,15 @@ const main = frame({ me: facts().me });
 const content = h("div.stack");
 const email = h("section.stack", { "aria-labelledby": "email", hidden: true });
 const current = h("p");
-const typed = h("input", { id: "address", type: "email", required: true, maxlength: MAX_ADDRESS_LENGTH, autocomplete: "email" });
+const accountLink = h("a", { href: "/account#email" }, t("outputs.set-address"));
 /** @type {Info} */
 let mail = {};
 
-email.append(
-  h("h2", { id: "email" }, t("outputs.email")),
-  current,
-  h("form.stack", { onsubmit: requestAddress }, h("div.row", {}, h("div.field", {}, h("label", { for: "address" }, t("outputs.new-address")), typed)), h("div.row", {}, h("button.plain", { type: "submit" }, t("outputs.send-link")))),
-);
+email.append(h("h2", { id: "email" }, t("outputs.email")), current, h("p", {}, accountLink));
 main.append(content, email);
 nameTab(t("tab.reports"));
-if (code) {
-  history.replaceState(null, "", location.pathname);
-  await post("/report-address/confirmation", { code }).then(() => toast(t("outputs.confirmed")), showError);
-}
+// The confirmation links of 0.10.0 lead here.
+if (code) location.replace(`/account${location.search}`);
 await load().catch((error) => fill(content, h("h1", {}, t("tab.reports")), h("p.empty", {}, error.message)));
 document.addEventListener("visibilitychange", () => document.hidden || load().catch(showError));
 
@@ -107,17 +100,10 @@ function subscribeButton(tag, report) {
 
 /** @param {Info} report */
 async function toggle(report) {
-  if (!report.subscribed && !mail.address) typed.focus();
+  if (!report.subscribed && !mail.address) accountLink.focus();
   await (report.subscribed ? remove : post)(`/reports/${report.guid}/subscription`);
   toast(t(report.subscribed ? "outputs.unsubscribed" : "outputs.subscribed"));
   await load();
-}
-
-/** @param {Event} event */
-async function requestAddress(event) {
-  event.preventDefault();
-  const address = typed.value.trim();
-  await post("/report-address", { address }).then(() => toast(t("outputs.link-sent", { address })), showError);
 }
 
 /** @param {Error} error */

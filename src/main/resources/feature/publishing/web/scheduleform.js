@@ -73,14 +73,14 @@ export async function scheduleForm(path, { schedule, minInterval }, isOwner) {
  * @return {Promise<{ element: HTMLElement, save?: () => Promise<void> }>}
  */
 async function addressField() {
-  const [{ field }, mail] = await Promise.all([import("./form.js"), get("/report-address")]);
+  const [{ field }, mail] = await Promise.all([import("./form.js"), get("/me/email")]);
   if (!mail.canSend || mail.address) return { element: h("p.hint", {}, t(mail.canSend ? "schedule.mail-to" : "schedule.no-mail", mail)) };
   const input = h("input", { type: "email", autocomplete: "email" });
   const save = async () => {
     const address = input.value.trim();
     if (!address) return;
-    await post("/report-address", { address });
-    toast(t("outputs.link-sent", { address }));
+    await post("/me/email", { address });
+    toast(t("email.link-sent", { address }));
   };
   return { element: field("schedule-address", t("schedule.address"), input, t("schedule.address-hint")), save };
 }

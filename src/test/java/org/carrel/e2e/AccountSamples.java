@@ -111,6 +111,9 @@ record AccountSamples(RunningRelease release) {
                 "text/csv",
                 "user,name,email\nzoe,Zoë Example,zoe@lab.example\n".getBytes(StandardCharsets.UTF_8));
         release.expect("a name and an address", "/users", "Zoë Example", "zoe@lab.example");
+        addUser("ida@lab.example", "stats");
+        release.send("POST", "/me/email", basic("ida@lab.example", PASSWORD), "{'address':'ida@lab.example'}");
+        release.expect("an address for reset links", "/me/email", signIn("ida@lab.example"), 200, "resetAddress");
     }
 
     private void storeRevokedAccess() throws Exception {

@@ -104,10 +104,11 @@ class LecturerScenarioTest {
     private static void recoverPassword(Page lecturer, Page student, SmtpServer mail) throws IOException {
         press(lecturer, "Create password link: Student <b>One");
         assertThat(lecturer.locator("body")).containsText("has not confirmed an email address");
-        student.getByText("A course is waiting").press("Enter");
+        student.navigate(student.url() + "courses");
+        student.getByText("Confirm address").press("Enter");
         press(student, "Confirm address");
-        enterPassword(student);
-        assertThat(student.getByText("Confirm address")).hasCount(0);
+        ForgottenPasswordTest.enter(student, "#confirm-password", RunningCarrel.PASSWORD);
+        assertThat(student.locator("#email")).containsText("you can get a link at s1@uni.example");
         press(lecturer, "Create password link: Student <b>One");
         assertThat(lecturer.locator("body")).containsText("A link was sent");
         assertThat(mail.mails()).singleElement().asString().contains("s1@uni.example", "Choose a new password");

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 
@@ -36,6 +37,16 @@ public final class NamespacePortForwarder implements AutoCloseable {
                     // Either nothing is listening in the namespace, or the forwarder has been closed.
                 }
         });
+    }
+
+    /// Opens a loopback port inside the namespace.
+    public static ServerSocket listenIn(Path namespace, int port) throws Exception {
+        var opening = new FutureTask<>(() -> {
+            enter(namespace);
+            return new ServerSocket(port, BACKLOG, InetAddress.getLoopbackAddress());
+        });
+        Thread.ofPlatform().start(opening);
+        return opening.get();
     }
 
     /// Returns the number of bytes that all clients have received.

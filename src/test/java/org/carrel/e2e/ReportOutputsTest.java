@@ -168,7 +168,11 @@ class ReportOutputsTest {
         page.navigate(carrel.portal() + "/reports/" + guid);
         press(page, "Subscribe: rmd-static");
         assertThat(page.locator("body")).containsText("Set your email address");
-        page.keyboard().type("ben@lab.example\n");
+        page.keyboard().press("Enter");
+        page.fill("#address", "ben@lab.example");
+        page.keyboard().press("Enter");
+        page.fill("#confirm-password", RunningCarrel.PASSWORD);
+        page.keyboard().press("Enter");
         RunningCarrel.await("the confirmation email", () -> !smtp.mails().isEmpty());
         page.navigate(smtp.mails()
                 .getFirst()

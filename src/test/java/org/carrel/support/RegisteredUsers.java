@@ -23,14 +23,17 @@ import org.carrel.auth.registry.UserRegistry;
 import org.carrel.auth.registry.UserService;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.users.LastSeen;
 import org.carrel.feature.users.LocalUnusedAccounts;
 import org.carrel.feature.users.UserAdministration;
 import org.carrel.feature.users.UserInvitations;
+import org.carrel.feature.users.email.EmailFixture;
 
 /// An in-memory user registry with a fake mailer for invitations. The key directory is deleted when the JVM exits.
 public final class RegisteredUsers {
     public final UserRegistry registry;
     public final UserAdministration users;
+    public final EmailFixture email;
     public final LocalUnusedAccounts unused;
     public final Set<UserId> namesWithRights = new HashSet<>();
     /// The invitation emails that were sent, each in the form `address user link`.
@@ -68,7 +71,9 @@ public final class RegisteredUsers {
                     file,
                     invitations,
                     Optional.of((address, user, link) -> sentEmails.add(address + " " + user + " " + link)),
-                    (user, _) -> signedOut.add(user));
+                    (user, _) -> signedOut.add(user),
+                    new LastSeen(store, registry));
+            email = new EmailFixture(store, registry, users, auth.signer(), clock);
         } catch (IOException disk) {
             throw new UncheckedIOException(disk);
         }

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLSocket;
 /// A mail server on a loopback port that records the messages it receives. It implements enough of SMTP (RFC 5321) for
 /// a client to send one message. With a certificate, it also supports STARTTLS and authentication.
 public final class SmtpServer implements AutoCloseable {
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener;
     private final Optional<SSLContext> tls;
     private final List<String> commands = new CopyOnWriteArrayList<>();
     private final List<String> mails = new CopyOnWriteArrayList<>();
@@ -27,6 +27,11 @@ public final class SmtpServer implements AutoCloseable {
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
     public SmtpServer(Optional<SSLContext> tls) throws IOException {
+        this(tls, new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+    }
+
+    public SmtpServer(Optional<SSLContext> tls, ServerSocket listener) {
+        this.listener = listener;
         this.tls = tls;
         Thread.ofVirtual().name("smtp-server").start(this::accept);
     }

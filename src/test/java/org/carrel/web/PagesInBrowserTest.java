@@ -84,6 +84,7 @@ class PagesInBrowserTest {
             "/people",
             "/account",
             "/invitation",
+            "/forgot-password",
             "/wait/waitwaitwaitwait",
             "/ended",
             "/full",

@@ -122,6 +122,7 @@ final class PortalStandIn implements AutoCloseable {
                 facts.putAll(Map.of("title", "Carrel", "me", samples.me(), "publishes", true));
                 page(exchange, 200, "account", facts);
             }
+            case "/forgot-password" -> page(exchange, 200, "reset", Map.of("title", "Carrel", "step", "request"));
             case "/invitation" -> page(exchange, 200, "invitation", Map.of("title", "Carrel", "code", "1"));
             case "/sign-in" -> page(exchange, 200, "signin", Map.of("title", "Carrel", "next", "/"));
             case "/sign-in/uni/callback" -> page(exchange, 403, "signin", samples.rejectedByProvider());
@@ -180,7 +181,10 @@ final class PortalStandIn implements AutoCloseable {
             return;
         }
         Object found = switch (parts.getFirst()) {
-            case "me" -> samples.me();
+            case "me" ->
+                parts.contains("email")
+                        ? Map.of("address", "ada@lab.example", "canSend", true, "canReset", true)
+                        : samples.me();
             case "history" -> new HistoryInfo(samples.past(), List.of());
             case "audit" ->
                 samples.audit(

@@ -31,6 +31,7 @@ public final class FileAuthenticator implements Authenticator {
 
     private final UsersFile usersFile;
     private final Function<UserId, Optional<Entry>> fallback;
+    private final Function<String, Optional<UserId>> nameByAddress;
     private final UserDirectory directory;
     private final Predicate<UserId> confirmsOnly;
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS, true);
@@ -41,18 +42,21 @@ public final class FileAuthenticator implements Authenticator {
 
     /// @param fallback looks up users who are not in the users file. They have no authenticator of their own,
     ///     because its additional hash check would take time and reveal that they exist
+    /// @param nameByAddress finds the user who may sign in with an email address
     /// @param directory decides whether a user may sign in, and with which groups
     /// @param confirmsOnly selects the fallback users whose password is valid for re-authentication but not for
     ///     signing in
     public FileAuthenticator(
             UsersFile usersFile,
             Function<UserId, Optional<Entry>> fallback,
+            Function<String, Optional<UserId>> nameByAddress,
             UserDirectory directory,
             Predicate<UserId> confirmsOnly) {
         this.directory = directory;
         this.confirmsOnly = confirmsOnly;
         this.usersFile = usersFile;
         this.fallback = fallback;
+        this.nameByAddress = nameByAddress;
     }
 
     @Override
@@ -62,19 +66,25 @@ public final class FileAuthenticator implements Authenticator {
 
     @Override
     public Verdict authenticate(Credentials credentials) throws InterruptedException {
+        Optional<Entry> named = credentials.user().flatMap(this::entryOf);
         Optional<Entry> entry =
-                credentials.user().flatMap(it -> usersFile.entry(it).or(() -> fallback.apply(it)));
+                named.or(() -> nameByAddress.apply(credentials.name()).flatMap(this::entryOf));
         PasswordHash hash = entry.map(Entry::hash).orElseGet(() -> decoy(credentials.name()));
         boolean matches = check(hash, credentials.password());
         Optional<Account> current = entry.flatMap(it -> directory
                 .find(it.account().user())
                 .filter(now -> now.stamp().equals(it.account().stamp())));
         if (current.isEmpty()) return new Verdict.UnknownUser();
-        if (!matches) return new Verdict.Rejected("wrong password");
+        // A lecturer chooses the address, which may be the name of another person at an identity provider.
+        if (!matches) return named.isPresent() ? new Verdict.Rejected("wrong password") : new Verdict.UnknownUser();
         Account account = current.get();
         return confirmsOnly.test(account.user())
                 ? new Verdict.ConfirmsOnly(account)
                 : new Verdict.Authenticated(account);
+    }
+
+    private Optional<Entry> entryOf(UserId user) {
+        return usersFile.entry(user).or(() -> fallback.apply(user));
     }
 
     private boolean check(PasswordHash hash, String password) throws InterruptedException {

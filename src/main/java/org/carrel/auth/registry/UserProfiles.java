@@ -2,7 +2,11 @@ package org.carrel.auth.registry;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.ReplicatedStore;
@@ -30,6 +34,8 @@ public final class UserProfiles {
 
     private final ReplicatedMap<Stored> records;
     private final ReplicatedMap<Provided> provided;
+    /// The accounts that have had each address from a class list, in lower case.
+    private final Map<String, Set<AccountId>> byAddress = new ConcurrentHashMap<>();
 
     record Provided(Latest<Author> author, boolean erased) {
         static final Provided NONE = new Provided(Latest.initial(Author.UNKNOWN), false);
@@ -76,6 +82,18 @@ public final class UserProfiles {
     UserProfiles(ReplicatedStore store) throws IOException {
         records = store.map(TYPE);
         provided = store.map(PROVIDED_TYPE);
+        records.subscribe((account, stored) -> {
+            String address = stored.profile().value().email().toLowerCase(Locale.ROOT);
+            if (!address.isEmpty())
+                byAddress
+                        .computeIfAbsent(address, _ -> ConcurrentHashMap.newKeySet())
+                        .add(new AccountId(account));
+        });
+    }
+
+    Stream<AccountId> accountsWith(String address) {
+        return byAddress.getOrDefault(address.toLowerCase(Locale.ROOT), Set.of()).stream()
+                .filter(account -> of(account).email().equalsIgnoreCase(address));
     }
 
     public UserProfile of(AccountId account) {

@@ -187,6 +187,15 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         return profiles.of(account).email();
     }
 
+    /// Returns the user who has this address in a class list. The oldest account wins, so that a later import
+    /// cannot take an address away.
+    public Optional<UserId> nameByListedAddress(String address) {
+        return profiles.accountsWith(address)
+                .flatMap(id -> currentNameOf(id).flatMap(this::user).stream())
+                .min(Comparator.comparing(RegisteredUser::since).thenComparing(RegisteredUser::id))
+                .map(RegisteredUser::user);
+    }
+
     UserProfiles profiles() {
         return profiles;
     }

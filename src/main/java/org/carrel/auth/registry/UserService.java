@@ -187,14 +187,12 @@ public final class UserService {
         return change(name, it -> it.withPassword(password.text(), registry.now(), registry.writer()));
     }
 
-    /// Sets the password of an invited user, unless the account has changed since the caller read it.
+    /// Sets the password, unless the account has changed since the caller read it.
     /// @return whether the password was set
-    public boolean setFirstPassword(RegisteredUser user, PasswordHash password) throws IOException {
-        return user.isInvited()
-                && registry.replace(
-                        Optional.of(user),
-                        user.with(
-                                user.administered().withPassword(password.text(), registry.now(), registry.writer())));
+    public boolean setPasswordIfUnchanged(RegisteredUser user, PasswordHash password) throws IOException {
+        return registry.replace(
+                Optional.of(user),
+                user.with(user.administered().withPassword(password.text(), registry.now(), registry.writer())));
     }
 
     /// Adds the user to one group, unless the user already has the maximum number of groups.

@@ -25,12 +25,12 @@ public interface Audit {
         TOKEN_REVOKED,
         /// An administrator added a user, individually or from a class list.
         USER_ADDED,
-        /// A user's groups or password changed, or the user was enabled or disabled.
+        /// A user's groups, password or email address changed, or the user was enabled or disabled.
         USER_CHANGED,
         USER_REMOVED,
         /// An invitation link was created, with which a user can choose a password.
         USER_INVITED,
-        /// A password was changed by its user or through an invitation link.
+        /// A password was changed by its user or through a link.
         PASSWORD_CHANGED,
         /// A user requested a session.
         SESSION_ASKED,

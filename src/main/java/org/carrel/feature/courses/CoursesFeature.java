@@ -28,6 +28,7 @@ import org.carrel.feature.courses.teaching.Rosters;
 import org.carrel.feature.courses.teaching.Teaching;
 import org.carrel.feature.courses.teaching.TeachingSettings;
 import org.carrel.feature.usage.api.UsageReports;
+import org.carrel.feature.users.api.CourseConfirmations;
 import org.carrel.feature.users.api.StudentAccounts;
 import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.server.Feature;
@@ -120,6 +121,7 @@ public final class CoursesFeature implements Feature {
         ClassView classView = new ClassView(
                 members.rosters(), members.users(), running.cluster().views, web.sessionMapper.pageErrors());
         node.extensions.provide(CourseAccess.class, teaching);
+        node.extensions.provide(CourseConfirmations.class, teaching.confirmations());
         web.addRoutes(teaching.routes());
         web.addRoutes(new ClassViewResources(classView, running.placements(), running.cluster().sessions, node.audit)
                 .routes());

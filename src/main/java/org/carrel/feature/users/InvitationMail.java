@@ -26,22 +26,4 @@ public final class InvitationMail {
                 Do not share this link. Anyone who has it can sign in as you.
                 """.formatted(portal, user, link));
     }
-
-    /// Creates the sender of the links that lecturers request for students who have forgotten their password.
-    static InvitationSender createRecoverySender(Mailer mailer) {
-        return (address, user, link) -> mailer.send(composeRecovery(new MailAddress(address), user, link));
-    }
-
-    private static Mail composeRecovery(MailAddress to, String user, String link) {
-        return new Mail(to, "Choose a new password on " + URI.create(link).getAuthority(), """
-                Hello,
-
-                Your lecturer has requested a password link for your account. Your user name is: %s
-
-                Open the link below to choose a new password. The link can be used once and expires in one day.
-                %s
-
-                Do not share this link, not even with your lecturer. To keep your password, ignore this email.
-                """.formatted(user, link));
-    }
 }

@@ -1,7 +1,7 @@
 package org.carrel.feature.users;
 
+import java.util.function.Function;
 import org.carrel.auth.identity.Accounts;
-import org.carrel.auth.identity.ConfirmedAddresses;
 import org.carrel.auth.registry.UserProfiles;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Author;
@@ -11,12 +11,13 @@ import org.carrel.session.Authors;
 
 /// Finds an author in a gateway's records. The user's own choice comes first, then the identity provider, then the
 /// class list, and then the user name, which may be an address.
-record StoredAuthors(Accounts accounts, UserProfiles profiles, ConfirmedAddresses confirmed) implements Authors {
+record StoredAuthors(Accounts accounts, UserProfiles profiles, Function<AccountId, String> confirmed)
+        implements Authors {
     @Override
     public Author of(UserId user) {
         AccountId account = accounts.idOf(user);
         UserProfile listed = profiles.of(account);
-        Author known = new Author("", confirmed.of(account))
+        Author known = new Author("", confirmed.apply(account))
                 .or(profiles.provided(account))
                 .or(new Author(listed.name(), listed.email()))
                 .or(new Author("", user.externalName()));

@@ -1,18 +1,15 @@
 package org.carrel.feature.users;
 
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
-import org.carrel.auth.Account;
-import org.carrel.auth.registry.UserProfiles;
-import org.carrel.auth.registry.UserService;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.domain.user.RegisteredUser;
+import org.carrel.domain.text.Message;
+import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.api.StudentAccounts;
 import org.carrel.feature.users.api.StudentClass;
+import org.carrel.feature.users.email.PasswordResets;
 import org.carrel.feature.users.roster.RosterInfo;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
@@ -21,12 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Creates accounts and password links on behalf of lecturers.
-/// @param recoverySender empty if no mail server is configured
-public record StudentAccountService(
-        RosterResources imports, LocalUnusedAccounts unused, Optional<InvitationSender> recoverySender)
+public record StudentAccountService(RosterResources imports, LocalUnusedAccounts unused, PasswordResets resets)
         implements StudentAccounts {
-    private static final Duration RECOVERY_LIFETIME = Duration.ofDays(1);
-    private static final Duration MIN_MAIL_INTERVAL = Duration.ofMinutes(5);
+
     private static final Logger LOG = LoggerFactory.getLogger(StudentAccountService.class);
 
     @Override
@@ -51,43 +45,42 @@ public record StudentAccountService(
 
     @Override
     public boolean sendsMail() {
-        return recoverySender.isPresent();
+        return resets.canSend();
     }
 
     @Override
-    public Optional<String> recoveryAddress(UserId student) {
-        UserService users = unused.users();
-        return users.user(student)
-                .filter(user -> sendsMail()
-                        && user.isActive()
-                        && user.subject().isEmpty()
-                        && !user.groups().contains(Account.ADMIN_GROUP)
-                        && unused.file().find(student).isEmpty())
-                .map(user -> users.profiles().of(user.id()).email())
-                .filter(address -> !address.isEmpty());
+    public Optional<String> listedAddress(UserId student) {
+        return resets.addresses()
+                .listedForReset(student)
+                .filter(_ -> sendsMail())
+                .map(MailAddress::value);
     }
 
     @Override
-    public Optional<String> mailPasswordLink(UserId student) throws IOException {
-        Optional<RegisteredUser> user = unused.users().user(student);
-        Optional<String> address = recoveryAddress(student);
-        if (user.isEmpty() || address.isEmpty())
-            return Optional.of("no link can be sent to this student; ask an administrator");
-        UserProfiles profiles = unused.users().profiles();
-        Instant now = imports.clock().instant();
-        if (profiles.invitationMailed(user.get().id()).isAfter(now.minus(MIN_MAIL_INTERVAL)))
-            return Optional.of("a link was sent less than five minutes ago; try again later");
-        // The lecturer controls the request's Host header, and could use it to send the student to another server.
-        String link = InvitationLinkBuilder.build(
-                imports.users().invitations().createForUser(user.get(), RECOVERY_LIFETIME),
-                imports.linkBuilder().local());
+    public boolean hasResetAddress(UserId student) {
+        return resets.addresses().forReset(student).isPresent();
+    }
+
+    @Override
+    public Optional<Message> mailPasswordLink(UserId student) {
+        if (!sendsMail())
+            return Optional.of(Message.of(
+                    "student-link.no-server",
+                    "this server sends no email; ask an administrator for this student's link"));
+        if (!hasResetAddress(student))
+            return Optional.of(Message.of(
+                    "student-link.unconfirmed",
+                    "this student has not confirmed an email address; ask an administrator for the link"));
         try {
-            recoverySender.orElseThrow().send(address.get(), student.externalName(), link);
+            return resets.sendForLecturer(student)
+                    ? Optional.empty()
+                    : Optional.of(Message.of(
+                            "student-link.too-soon", "a link was sent less than five minutes ago; try again later"));
         } catch (IOException refused) {
             LOG.warn("could not send a password link user={}", student, refused);
-            return Optional.of("the mail server did not accept the email; try again later, or ask an administrator");
+            return Optional.of(Message.of(
+                    "student-link.not-sent",
+                    "the mail server did not accept the email; try again later, or ask an administrator"));
         }
-        profiles.recordInvitationMailed(user.get().id(), now);
-        return Optional.empty();
     }
 }

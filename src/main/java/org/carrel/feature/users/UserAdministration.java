@@ -19,4 +19,5 @@ public record UserAdministration(
         UserDirectory file,
         UserInvitations invitations,
         Optional<InvitationSender> invitationSender,
-        SignOuts signOuts) {}
+        SignOuts signOuts,
+        LastSeen lastSeen) {}

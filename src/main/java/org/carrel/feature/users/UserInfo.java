@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param state `active`, `invited` (has no password yet), `signed-out` (must sign in at the provider again) or
 ///     `disabled`
 /// @param since when the user was added or first signed in
-/// @param seen when the user last signed in, accurate to one hour
+/// @param seen when the user last signed in or sent a request, accurate to one hour
 /// @param name the real name, from a class list
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UserInfo(

@@ -153,7 +153,7 @@ public final class UserInvitations {
                     Message.of("invitation.unchecked", "Some servers have not responded yet; try again in a moment."));
         }
         Optional<RegisteredUser> user = users.user(name).filter(it -> matches(fields, it));
-        return user.isPresent() && users.setFirstPassword(user.get(), hash)
+        return user.isPresent() && users.setPasswordIfUnchanged(user.get(), hash)
                 ? toOutcome(new UserService.Outcome.Done(user.get()))
                 : USED;
     }

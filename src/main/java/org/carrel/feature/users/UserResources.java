@@ -334,7 +334,8 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
     private UserInfo info(Account account) {
         List<String> groups = account.groups().stream().sorted().toList();
         String state = users.service().isDisabled(account.user()) ? "disabled" : "active";
-        return new UserInfo(account.user().value(), groups, "file", state, null, null, null, null);
+        Instant seen = users.lastSeen().of(account.user()).orElse(null);
+        return new UserInfo(account.user().value(), groups, "file", state, null, seen, null, null);
     }
 
     private static String stateOf(RegisteredUser user) {
@@ -344,6 +345,8 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
     }
 
     private UserInfo info(RegisteredUser user) {
+        Instant seen =
+                users.lastSeen().of(user.user()).filter(user.seen()::isBefore).orElse(user.seen());
         UserProfile profile = users.service().profiles().of(user.id());
         return new UserInfo(
                 user.user().value(),
@@ -351,7 +354,7 @@ public record UserResources(UserAdministration users, InvitationLinkBuilder link
                 user.subject().map(it -> it.provider().value()).orElse("register"),
                 stateOf(user),
                 user.since().truncatedTo(ChronoUnit.MILLIS),
-                user.seen().equals(Instant.EPOCH) ? null : user.seen(),
+                seen.equals(Instant.EPOCH) ? null : seen,
                 profile.name().isEmpty() ? null : profile.name(),
                 profile.email().isEmpty() ? null : profile.email());
     }

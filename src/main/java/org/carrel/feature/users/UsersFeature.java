@@ -1,16 +1,28 @@
 package org.carrel.feature.users;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.carrel.auth.Auth;
-import org.carrel.auth.identity.ConfirmedAddresses;
 import org.carrel.auth.identity.RightsByName;
+import org.carrel.auth.identity.UserAddresses;
 import org.carrel.cli.CommandGroup;
 import org.carrel.cli.Subcommand;
+import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.users.api.CourseConfirmations;
 import org.carrel.feature.users.api.StudentAccounts;
+import org.carrel.feature.users.email.AccountAddresses;
+import org.carrel.feature.users.email.AccountMail;
+import org.carrel.feature.users.email.AddressResources;
+import org.carrel.feature.users.email.AddressStore;
+import org.carrel.feature.users.email.PasswordResets;
+import org.carrel.feature.users.email.ResetCheck;
+import org.carrel.feature.users.email.ResetPages;
+import org.carrel.feature.users.email.ResetRequests;
 import org.carrel.peer.rpc.NodeProtocol;
 import org.carrel.server.Feature;
 import org.carrel.server.FeatureSet;
@@ -21,7 +33,7 @@ import org.carrel.server.WebServices;
 import org.carrel.session.Authors;
 import org.carrel.web.page.Tab;
 
-/// Lets administrators add and invite users, and import class lists.
+/// Lets administrators add and invite users, and import class lists. Lets users reset their password by email.
 public final class UsersFeature implements Feature {
     @Override
     public List<Subcommand> commands(FeatureSet features) {
@@ -32,18 +44,26 @@ public final class UsersFeature implements Feature {
     public void addCalls(NodeProtocol protocol) {
         ClusterUnusedAccounts.addTo(protocol);
         ClusterAuthors.addTo(protocol);
+        ClusterResetCheck.addTo(protocol);
     }
 
     @Override
-    public Startup open(NodeContext node) {
+    public Startup open(NodeContext node) throws IOException {
         UserServices core = node.users;
         Auth auth = core.auth;
         Predicate<UserId> hasRights = name -> hasRightsByName(node, name, RightsByName::existFor);
         LocalUnusedAccounts unused = new LocalUnusedAccounts(
                 core.administration, core.file, name -> hasRightsByName(node, name, RightsByName::existForNew));
         node.extensions.provide(UnusedAccounts.class, unused);
+        AccountAddresses addresses = openAddresses(node);
+        LastSeen lastSeen = node.closer.add(new LastSeen(node.store, core.registry));
+        List<ReplicatedMap<?>> details = new ArrayList<>(addresses.store().records());
+        details.add(lastSeen.records());
+        node.closer.add(new RemovedUserDetails(core.registry, details).start());
+        auth.identities().onAuthenticated(lastSeen::note);
         return running -> {
-            provideAuthors(node, running);
+            provideAuthors(node, running, addresses.store());
+            PasswordResets resets = serveEmail(node, running, addresses);
             UserInvitations invitations = new UserInvitations(
                     auth.signer(),
                     core.administration,
@@ -57,7 +77,8 @@ public final class UsersFeature implements Feature {
                     core.file,
                     invitations,
                     node.mail.map(InvitationMail::createSender),
-                    auth::signOutEverywhere);
+                    auth::signOutEverywhere,
+                    lastSeen);
 
             WebServices web = running.web();
             InvitationLinkBuilder address = new InvitationLinkBuilder(web.portalAddress);
@@ -67,16 +88,35 @@ public final class UsersFeature implements Feature {
             web.addRoutes(new UserResources(users, address, node.audit).routes());
             RosterResources imports = new RosterResources(users, address, node.audit, node.apps.catalog(), node.time);
             web.addRoutes(imports.routes());
-            node.extensions.provide(
-                    StudentAccounts.class,
-                    new StudentAccountService(imports, unused, node.mail.map(InvitationMail::createRecoverySender)));
+            node.extensions.provide(StudentAccounts.class, new StudentAccountService(imports, unused, resets));
         };
     }
 
-    private static void provideAuthors(NodeContext node, RunningNode running) {
-        ConfirmedAddresses confirmed =
-                node.extensions.find(ConfirmedAddresses.class).orElse(_ -> "");
-        var stored = new StoredAuthors(node.users.registry, node.users.administration.profiles(), confirmed);
+    private static AccountAddresses openAddresses(NodeContext node) throws IOException {
+        CourseConfirmations courses = (user, address) ->
+                node.extensions.all(CourseConfirmations.class).stream().anyMatch(it -> it.include(user, address));
+        var addresses =
+                new AccountAddresses(new AddressStore(node.store), node.users.registry, node.users.file, courses);
+        node.extensions.provide(UserAddresses.class, addresses);
+        return addresses;
+    }
+
+    private static PasswordResets serveEmail(NodeContext node, RunningNode running, AccountAddresses addresses) {
+        Auth auth = node.users.auth;
+        var mail = new AccountMail(node.mail, node.settings.portal(), auth.signer(), node.time);
+        var gateways =
+                new ClusterResetCheck(node.settings.node().name(), running.cluster().views, running.cluster().nodes);
+        var resets = new PasswordResets(addresses, mail, node.users.administration, gateways);
+        ResetRequests requests = node.closer.add(new ResetRequests(resets, node.audit, node.time));
+        node.extensions.provide(ResetCheck.class, resets::allowsElsewhere);
+        WebServices web = running.web();
+        web.addRoutes(new AddressResources(addresses, mail, node.audit).routes());
+        web.addPages(new ResetPages(web.responses, auth, node.audit, resets, requests).routes());
+        return resets;
+    }
+
+    private static void provideAuthors(NodeContext node, RunningNode running, AddressStore addresses) {
+        var stored = new StoredAuthors(node.users.registry, node.users.administration.profiles(), addresses::addressOf);
         var remote = new ClusterAuthors(running.cluster().views, running.cluster().nodes);
         node.extensions.provide(Authors.class, user -> node.store.isGateway() ? stored.of(user) : remote.of(user));
         node.extensions.provide(ClusterAuthors.Gateway.class, stored::of);

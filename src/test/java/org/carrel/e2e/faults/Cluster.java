@@ -13,12 +13,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import org.carrel.e2e.NamespacePortForwarder;
 import org.carrel.e2e.RunningCarrel;
 import org.carrel.e2e.ThreeMachines;
 import org.carrel.e2e.faults.Gateway.Refused;
 import org.carrel.support.Await;
 import org.carrel.support.LoopDisk;
+import org.carrel.support.SmtpServer;
 
 /// Three real nodes, each with its own network and its own disk, and the means to break and repair them.
 final class Cluster implements AutoCloseable {
@@ -26,6 +29,8 @@ final class Cluster implements AutoCloseable {
     static final String OBSERVER = "ada";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final int SMTP_PORT = 2525;
+    static final String MAIL_SETTINGS = "mail: {server: 'smtp://127.0.0.1:" + SMTP_PORT + "', from: c@lab.example}\n";
     private static final int DISK_MEGABYTES = 2048;
 
     final List<Gateway> gateways = new ArrayList<>();
@@ -34,6 +39,7 @@ final class Cluster implements AutoCloseable {
 
     private final List<String> ownSettings = new ArrayList<>();
     private final ThreeMachines machines = new ThreeMachines(0);
+    private final List<SmtpServer> mailServers = new ArrayList<>();
     private final List<LoopDisk> disks = new ArrayList<>();
 
     /// @param directory for the disks and the backups
@@ -54,6 +60,8 @@ final class Cluster implements AutoCloseable {
             // The optimizing compiler would cost more than it saves before the next restart.
             node.environment.put("CARREL_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
             disks.add(newDisk(number));
+            mailServers.add(new SmtpServer(
+                    Optional.empty(), NamespacePortForwarder.listenIn(machines.lan.namespace(number), SMTP_PORT)));
             Files.createSymbolicLink(node.state().resolve("n"), disks.getLast().at());
             Path users = node.state().resolve("users");
             Files.writeString(
@@ -100,6 +108,10 @@ final class Cluster implements AutoCloseable {
 
     List<Gateway> allBut(Gateway node) {
         return gateways.stream().filter(other -> other != node).toList();
+    }
+
+    List<String> mailsFrom(Gateway node) {
+        return mailServers.get(node.number() - 1).mails();
     }
 
     LoopDisk diskOf(Gateway node) {
@@ -193,6 +205,7 @@ final class Cluster implements AutoCloseable {
     public void close() throws Exception {
         try (machines) {
             for (Gateway gateway : gateways) gateway.http().shutdownNow();
+            for (SmtpServer server : mailServers) server.close();
         } finally {
             for (LoopDisk disk : disks) disk.close();
         }

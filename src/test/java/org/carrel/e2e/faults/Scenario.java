@@ -30,6 +30,7 @@ final class Scenario {
     final Picker pick;
     final Checks checks;
     final Users users;
+    final ResetLinks resetLinks;
     final Grants grants;
     final Departures departures;
     final Homes homes;
@@ -51,6 +52,7 @@ final class Scenario {
         pick = new Picker(model, random);
         checks = new Checks(cluster, model, random);
         users = new Users(model, pick);
+        resetLinks = new ResetLinks(cluster, model, pick);
         grants = new Grants(cluster, model, pick);
         departures = new Departures(cluster, model, pick);
         homes = new Homes(model, pick);
@@ -74,6 +76,7 @@ final class Scenario {
         repeat(at, 1, Action.UPLOAD_FOLDER, Action.WRITE_PIN, Action.SET_SCHEDULE, Action.PUBLISH, Action.PLAN_COURSE);
         repeat(at, 2, Action.ENROLL, Action.CHANGE_AUDIENCE);
         repeat(at, 1, Action.HAND_OUT, Action.COLLECT);
+        perform(Action.FORGET_PASSWORD, at);
         check();
         repeat(at, 1, Action.WRITE_IN_FOLDER);
     }
@@ -165,6 +168,7 @@ final class Scenario {
                 content::wrongRuns,
                 content::returnedVersions,
                 grants::wrongGrants,
+                resetLinks::returnedLinks,
                 folders::stoppedSessions,
                 () -> longSessions.staleRights(cluster.gateways));
         courses.settle();

@@ -35,6 +35,7 @@ final class Settings {
             return app(notesApp(), "files: true")
                     + app(OPEN_APP, "files: false")
                     + app(restrictedApp(), "groups: [" + (admitsStaff ? Account.STAFF : "board") + "]")
+                    + Cluster.MAIL_SETTINGS
                     + """
                     teaching: {groups: [publishers]}
                     limits: {body-silence: 10m}

@@ -37,6 +37,8 @@ class PageAccessTest {
                             "/sign-in",
                             "/sign-out",
                             "/invitation",
+                            "/forgot-password",
+                            "/reset-password",
                             "/sign-in/*",
                             "/sign-out/*",
                             "/frame/*");

@@ -62,6 +62,9 @@ import org.carrel.feature.quotas.QuotasFeature;
 import org.carrel.feature.usage.UsageFeature;
 import org.carrel.feature.users.InvitationPages;
 import org.carrel.feature.users.PeoplePage;
+import org.carrel.feature.users.email.PasswordResets;
+import org.carrel.feature.users.email.ResetPages;
+import org.carrel.feature.users.email.ResetRequests;
 import org.carrel.server.metrics.OpsHandler;
 import org.carrel.session.access.Admission;
 import org.carrel.session.access.Admission.ProxyFailure;
@@ -209,6 +212,10 @@ public final class PortalPagesFixture implements AutoCloseable {
                 .routes());
         rows.addAll(new PeoplePage(responses, links, passwords, registered.users).routes());
         rows.addAll(new InvitationPages(responses, auth, audited::add, registered.users.invitations()).routes());
+        PasswordResets resets = registered.email.resets;
+        rows.addAll(
+                new ResetPages(responses, auth, audited::add, resets, new ResetRequests(resets, audited::add, clock))
+                        .routes());
         Rosters rosters =
                 new TeachingFixture(new CourseFixture(agent).courses.store(), registered, agent, audited::add).rosters;
         rows.addAll(new CoursePages(responses, links, passwords, rosters, false).routes(clock));

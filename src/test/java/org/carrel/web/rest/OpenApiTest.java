@@ -148,6 +148,7 @@ class OpenApiTest {
                     .sampleRequest(route)
                     .or(() -> ofAssignment)
                     .or(() -> fixture.reports.sampleRequest(route))
+                    .or(() -> fixture.registered.email.sampleRequest(route))
                     .orElseGet(() -> requestFor(route)));
 
             if (answer instanceof Answer.Events events) {

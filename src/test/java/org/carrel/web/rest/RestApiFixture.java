@@ -235,6 +235,7 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(new WrittenFileResources(agent, agent, this::at, audited::add).routes());
         routes.addAll(new HistoryResources(history, agent, agent, sessionMapper, ledger.zone()).routes());
         routes.addAll(reports.routes);
+        routes.addAll(registered.email.routes(audited::add));
         routes.addAll(new LoadResources(agent, this::at, () -> FakeAgent.NOW).routes());
         routes.addAll(new AuditResources(new AuditTrail(agent, this::at), ledger.zone()).routes());
         routes.addAll(new SharingResources(new SharingService(agent, audited::add), agent, sessionMapper).routes());

@@ -21,8 +21,7 @@ import org.carrel.web.rest.Route;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoints with which a lecturer changes a course's members.
-record MemberResources(
-        Rosters rosters, EnrollmentService service, StudentAccounts accounts, RecoveryAddresses addresses) {
+record MemberResources(Rosters rosters, EnrollmentService service, StudentAccounts accounts) {
     static final String COURSE = ApiProtocol.ROOT + "/courses/{id}";
     static final String MEMBERS = COURSE + "/members";
     private static final String NOT_FOUND =
@@ -104,12 +103,7 @@ record MemberResources(
         if (!enrollment.is(CourseRole.STUDENT)) throw call.refuse(404, user + " is not a student of this course");
         Optional<String> link = accounts.firstPasswordLink(user, course, call);
         if (link.isEmpty()) {
-            if (!accounts.sendsMail())
-                throw call.refuse(409, "this server sends no email; ask an administrator for this student's link");
-            if (!addresses.isConfirmed(user, enrollment))
-                throw call.refuse(
-                        409, "this student has not confirmed an email address; ask an administrator for the link");
-            Optional<String> problem = accounts.mailPasswordLink(user);
+            Optional<Message> problem = accounts.mailPasswordLink(user);
             if (problem.isPresent()) throw call.refuse(409, problem.get());
         }
         service.audit()

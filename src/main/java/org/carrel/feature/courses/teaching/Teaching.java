@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import org.carrel.domain.access.CourseAction;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.Principal;
+import org.carrel.feature.users.api.CourseConfirmations;
 import org.carrel.feature.users.api.StudentAccounts;
 import org.carrel.web.page.CourseAccess;
 import org.carrel.web.rest.Route;
@@ -21,9 +22,13 @@ public final class Teaching implements CourseAccess {
         addresses = new RecoveryAddresses(rosters, accounts);
     }
 
+    public CourseConfirmations confirmations() {
+        return addresses;
+    }
+
     public List<Route> routes() {
         return Stream.concat(
-                        new MemberResources(rosters, service, addresses.accounts(), addresses).routes().stream(),
+                        new MemberResources(rosters, service, addresses.accounts()).routes().stream(),
                         new MembershipResources(rosters, service, addresses).routes().stream())
                 .toList();
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import org.carrel.auth.identity.UserAddresses;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.MailQueue;
@@ -20,7 +21,6 @@ import org.carrel.base.mail.TemporaryMailException;
 import org.carrel.cluster.store.RecordType;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.Audience;
-import org.carrel.domain.text.Message;
 import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.metadata.ReportEmail;
@@ -64,7 +64,7 @@ public final class ReportMail implements RunListener {
             URI portal,
             Reports reports,
             Subscriptions subscriptions,
-            ReportAddresses addresses,
+            UserAddresses addresses,
             PerAppRecords<FailureNotice> notices,
             UserStatuses users,
 
@@ -204,30 +204,6 @@ public final class ReportMail implements RunListener {
 
     private boolean mayReceive(UserId user, Audience audience) {
         return AccessPolicy.mayReceiveMail(user, parts.users().of(user, Optional.empty()), audience);
-    }
-
-    /// Sends the link with which the user confirms an address, and waits for the mail server.
-    public void sendConfirmation(UserId user, MailAddress to) throws PublishRefusal, IOException {
-        String link =
-                link(ReportResources.PAGE + "?confirm=" + parts.addresses().request(user, to));
-        try {
-            parts.queue()
-                    .send(new Mail(
-                            to, "Confirm your address on " + parts.portal().getAuthority(), """
-    The user %s wants to receive emails about reports at this address.
-
-    If you are this user, open the link below within one day. Otherwise, ignore this email.
-    %s
-    """.formatted(user, link)));
-        } catch (IOException failed) {
-            log.warn("could not send a confirmation email user={} cause=\"{}\"", user, failed.getMessage());
-            parts.addresses().allowRetry(user);
-            throw new PublishRefusal(
-                    503,
-                    Message.of(
-                            "report.mail-failed",
-                            "could not send the email; check the address, or contact an administrator"));
-        }
     }
 
     private String link(String path) {

@@ -14,18 +14,17 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.carrel.api.ApiProtocol;
+import org.carrel.auth.identity.UserAddresses;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.text.Message;
-import org.carrel.domain.user.MailAddress;
 import org.carrel.feature.publishing.model.Output;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.runs.ReportLinks;
@@ -37,15 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// Provides the REST endpoints with which a report's audience gets earlier outputs and subscribes to emails.
 /// @param mail empty if no mail server is configured
 record ReportResources(
-        Reports reports,
-        Subscriptions subscriptions,
-        ReportAddresses addresses,
-        Optional<ReportMail> mail,
-        Audit audit) {
+        Reports reports, Subscriptions subscriptions, UserAddresses addresses, Optional<ReportMail> mail, Audit audit) {
     static final String PAGE = ReportLinks.REPORTS_PAGE;
     private static final String REPORTS = ApiProtocol.ROOT + "/reports";
     private static final String REPORT = REPORTS + "/{guid}";
-    private static final String ADDRESS = ApiProtocol.ROOT + "/report-address";
+
     private static final Message NOT_FOUND =
             Message.of("report.not-found", "the report does not exist, or you are not in its audience");
     private static final String NO_MAIL = "this server cannot send email; contact an administrator";
@@ -65,14 +60,6 @@ record ReportResources(
 
     /// @param url opens the output in a browser
     public record ReportOutput(String run, Instant at, int version, String url, String downloadUrl) {}
-
-    /// @param canSend whether the server can send email
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    public record ReportAddress(@Nullable String address, boolean canSend) {}
-
-    public record ReportAddressRequest(@Nullable String address) {}
-
-    public record ReportAddressConfirmation(@Nullable String code) {}
 
     List<Route> routes() {
         return List.of(
@@ -99,26 +86,7 @@ record ReportResources(
                 ofReport(Route.delete(
                                 REPORT + "/subscription", "unsubscribeFromReport", "Stop the emails about a report"))
                         .answersNoContent("you are not subscribed")
-                        .handledBy(mapRefusals(this::unsubscribe)),
-                Route.get(ADDRESS, "showReportAddress", "Get your address for emails about reports")
-                        .requires(AccessRule.USE)
-                        .answers(200, ReportAddress.class, "the address, if you have one")
-                        .handledBy(this::address),
-                Route.post(ADDRESS, "requestReportAddress", "Send a confirmation link to a new address")
-                        .requires(AccessRule.USE)
-                        .requestBody(ReportAddressRequest.class)
-                        .answersNoContent("the link was sent")
-                        .fails(409, "the server cannot send email, or you have just requested a link")
-                        .fails(503, "the mail server did not accept the email")
-                        .handledBy(mapRefusals(this::requestAddress)),
-                Route.post(
-                                ADDRESS + "/confirmation",
-                                "confirmReportAddress",
-                                "Confirm a new address with the code from the link")
-                        .requires(AccessRule.USE)
-                        .requestBody(ReportAddressConfirmation.class)
-                        .answers(200, ReportAddress.class, "the new address")
-                        .handledBy(mapRefusals(this::confirmAddress)));
+                        .handledBy(mapRefusals(this::unsubscribe)));
     }
 
     private static Route.Builder ofReport(Route.Builder route) {
@@ -204,37 +172,6 @@ record ReportResources(
         subscriptions.remove(app.guid(), call.caller().person());
         audit.note(entry(call, "unsubscribed").with("app", app.app()));
         return Answer.empty(204);
-    }
-
-    private Answer address(ApiCall call) {
-        return ApiCall.json(
-                200,
-                new ReportAddress(
-                        addresses
-                                .of(call.caller().person())
-                                .map(MailAddress::value)
-                                .orElse(null),
-                        mail.isPresent()));
-    }
-
-    private Answer requestAddress(ApiCall call) throws PublishRefusal, IOException {
-        String address = call.body(ReportAddressRequest.class).address();
-        if (address == null || !MailAddress.isWellFormed(address))
-            throw call.refuse(
-                    400, Message.of("report.invalid-address", "enter an email address such as ada@lab.example"));
-        mail.orElseThrow(() -> call.refuse(409, NO_MAIL))
-                .sendConfirmation(call.caller().person(), new MailAddress(address));
-        audit.note(entry(call, "address-requested"));
-        return Answer.empty(204);
-    }
-
-    private Answer confirmAddress(ApiCall call) throws PublishRefusal, IOException {
-        addresses.confirm(
-                call.caller().person(),
-                Objects.requireNonNullElse(
-                        call.body(ReportAddressConfirmation.class).code(), ""));
-        audit.note(entry(call, "address-confirmed"));
-        return address(call);
     }
 
     private static Audit.Entry entry(ApiCall call, String change) {

@@ -1,13 +1,10 @@
 package org.carrel.feature.publishing.outputs;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.carrel.auth.identity.ConfirmedAddresses;
 import org.carrel.auth.identity.UserAddresses;
 import org.carrel.auth.registry.UserRegistry;
-import org.carrel.base.Loop;
 import org.carrel.base.http.Routes;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.feature.publishing.runs.RunListener;
@@ -21,7 +18,6 @@ import org.carrel.web.page.Tab;
 
 /// Sets up the page *Reports*, its REST endpoints and the emails about runs.
 public final class ReportsStartup {
-    private static final Duration ERASE_RETRY_INTERVAL = Duration.ofMinutes(1);
 
     private final Reports reports;
     private final ReportResources resources;
@@ -32,10 +28,7 @@ public final class ReportsStartup {
         PublishedAppStore apps = reports.apps();
         UserRegistry users = node.users.registry;
         var subscriptions = new Subscriptions(apps.attach(node.store.map(Subscriptions.TYPE)), users);
-        var addresses = new ReportAddresses(
-                node.store.map(ReportAddresses.TYPE), users, users::emailOf, node.users.auth.signer(), node.time);
-        node.extensions.provide(ConfirmedAddresses.class, addresses::confirmed);
-        node.extensions.provide(UserAddresses.class, addresses::of);
+        UserAddresses addresses = node.extensions.require(UserAddresses.class);
         var notices = apps.attach(node.store.map(ReportMail.TYPE));
         mail = node.mail.map(queue -> new ReportMail(new ReportMail.Parts(
                 queue,
@@ -49,18 +42,6 @@ public final class ReportsStartup {
                 node.time)));
         mail.ifPresent(it -> node.extensions.provide(RunListener.class, it));
         resources = new ReportResources(reports, subscriptions, addresses, mail, node.audit);
-        eraseWithUsers(node, addresses);
-    }
-
-    private static void eraseWithUsers(NodeContext node, ReportAddresses addresses) {
-        Loop eraser = node.closer.add(Loop.onDemand("report-addresses", ERASE_RETRY_INTERVAL, () -> {
-            addresses.eraseRemoved();
-            return false;
-        }));
-        addresses.records().subscribe((_, _) -> eraser.request());
-        addresses.accounts().onChange(() -> {
-            if (!addresses.records().all().isEmpty()) eraser.request();
-        });
     }
 
     public static List<Routes.Row> pages(PageResponses responses) {

@@ -1,8 +1,8 @@
 package org.carrel.feature.users.api;
 
-import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
@@ -19,10 +19,12 @@ public interface StudentAccounts {
 
     boolean sendsMail();
 
-    /// Returns the address to which [#mailPasswordLink] would write, or empty if no link can be sent to this user.
-    Optional<String> recoveryAddress(UserId student);
+    /// Returns the address from the class list, or empty if no password link can be sent to this user.
+    Optional<String> listedAddress(UserId student);
 
-    /// Sends a link for a new password to the student's stored address.
+    boolean hasResetAddress(UserId student);
+
+    /// Sends a link for a new password to the student's confirmed address.
     /// @return the reason if no link was sent
-    Optional<String> mailPasswordLink(UserId student) throws IOException;
+    Optional<Message> mailPasswordLink(UserId student);
 }

@@ -210,10 +210,10 @@ class LecturerTest {
                 .at("https", "other.example"));
         assertThat(RestApiFixture.body(sent)).isEmpty();
         assertThat(passwordLink().status()).as("a second request at once").isEqualTo(409);
-        assertThat(api.registered.sentEmails)
+        assertThat(api.registered.email.sent)
                 .singleElement()
                 .asString()
-                .startsWith("s1@uni.example s1 https://portal.example/invitation");
+                .contains("to=s1@uni.example", "https://portal.example/reset-password");
     }
 
     @Test

@@ -69,8 +69,8 @@ public final class TeachingFixture {
                 audit,
                 agent,
                 () -> FakeAgent.NOW);
-        teaching =
-                new Teaching(service, new StudentAccountService(imports, users.unused, users.users.invitationSender()));
+        teaching = new Teaching(service, new StudentAccountService(imports, users.unused, users.email.resets));
+        users.email.courses = teaching.confirmations();
     }
 
     public List<Route> routes() {

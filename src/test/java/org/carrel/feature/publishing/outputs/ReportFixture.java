@@ -8,23 +8,20 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.carrel.api.ApiProtocol;
-import org.carrel.auth.Signer;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.auth.identity.UserAddresses;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.audit.Audit;
-import org.carrel.base.json.Json;
-import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.MailQueue;
 import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.ReplicatedStore;
 import org.carrel.domain.Digest;
+import org.carrel.domain.user.MailAddress;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppNames;
 import org.carrel.feature.publishing.model.AppRecord;
@@ -53,17 +50,16 @@ public final class ReportFixture {
     private static final Disk DISK = Disk.create();
 
     private final TestClock clock = new TestClock();
-    private final List<Mail> sent = new ArrayList<>();
+
     public final List<Route> routes;
 
     /// The files that all instances share.
-    private record Disk(Signer signer, SharedContent archives, ReleaseFiles files, Digest output) {
+    private record Disk(SharedContent archives, ReleaseFiles files, Digest output) {
         static Disk create() {
             try {
                 Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "reports");
                 var archives = TestContent.in(directory.resolve("archives"));
                 return new Disk(
-                        Signer.open(directory.resolve("key")),
                         archives,
                         new ReleaseFiles(directory.resolve("published"), archives, 1 << 20, new TestClock()),
                         archives.put(new TarGz().file("index.html", "high tide").bytes()));
@@ -79,10 +75,9 @@ public final class ReportFixture {
             Reports reports = oneReport(store);
             PublishedAppStore apps = reports.apps();
             var subscriptions = new Subscriptions(apps.attach(store.map(Subscriptions.TYPE)), Accounts.BY_NAME);
-            var addresses = new ReportAddresses(
-                    store.map(ReportAddresses.TYPE), Accounts.BY_NAME, _ -> "root@lab.example", DISK.signer(), clock);
+            UserAddresses addresses = _ -> Optional.of(new MailAddress("root@lab.example"));
             var mail = new ReportMail(new ReportMail.Parts(
-                    new MailQueue(sent::add, 60_000, clock),
+                    new MailQueue(_ -> {}, 60_000, clock),
                     Path.of("target/outbox"),
                     URI.create("https://lab.example"),
                     reports,
@@ -112,7 +107,7 @@ public final class ReportFixture {
         return new Reports(apps, runs, files, false);
     }
 
-    /// Returns a request that succeeds if the routes are called in their order, or empty for another feature's route.
+    /// Returns a request that succeeds, or empty for another feature's route.
     public Optional<TestRequest> sampleRequest(Route route) {
         if (!routes.contains(route)) return Optional.empty();
         TestRequest request = TestRequest.of(
@@ -120,14 +115,6 @@ public final class ReportFixture {
                         route.path().text().replace("{guid}", GUID).replace("{run}", RUN.id()))
                 .as(ROOT.value())
                 .with(ApiProtocol.CSRF_HEADER, RestApiFixture.CSRF);
-        return Optional.of(
-                switch (route.id()) {
-                    case "requestReportAddress" -> request.json(Json.text(Map.of("address", "root@home.example")));
-                    case "confirmReportAddress" ->
-                        request.json(Json.text(Map.of(
-                                "code",
-                                sent.getLast().text().split("confirm=", 2)[1].strip())));
-                    default -> request;
-                });
+        return Optional.of(request);
     }
 }

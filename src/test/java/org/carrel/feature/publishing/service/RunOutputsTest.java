@@ -1,7 +1,6 @@
 package org.carrel.feature.publishing.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.carrel.feature.publishing.service.PublishingFixture.asker;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -30,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.carrel.auth.Signer;
+import org.carrel.auth.identity.UserAddresses;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.file.PrivateDirectory;
 import org.carrel.base.http.RequestId;
@@ -59,7 +58,6 @@ import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.outputs.LocalRuns;
 import org.carrel.feature.publishing.outputs.OutputFiles;
-import org.carrel.feature.publishing.outputs.ReportAddresses;
 import org.carrel.feature.publishing.outputs.ReportMail;
 import org.carrel.feature.publishing.outputs.Reports;
 import org.carrel.feature.publishing.outputs.Subscriptions;
@@ -100,7 +98,7 @@ class RunOutputsTest {
     private RunStore runs;
     private OutputFiles outputs;
     private Subscriptions subscriptions;
-    private ReportAddresses addresses;
+
     private MailQueue queue;
     private Supplier<ReportMail> openMail;
     private ReportMail mail;
@@ -114,12 +112,7 @@ class RunOutputsTest {
         runs = new RunStore(gateway.store.map(RunStore.TYPE));
         openOutputs();
         subscriptions = new Subscriptions(gateway.appStore.attach(gateway.store.map(Subscriptions.TYPE)), lab.accounts);
-        addresses = new ReportAddresses(
-                gateway.store.map(ReportAddresses.TYPE),
-                lab.accounts,
-                account -> account.originalName() + "@lab.example",
-                Signer.open(directory.resolve("key")),
-                lab.clock);
+        UserAddresses addresses = user -> Optional.of(new MailAddress(user + "@lab.example"));
         var users = new UserStatuses(
                 lab.accounts,
                 user -> disabled.contains(user) ? new UserStatus.Disabled() : new UserStatus.Active(Set.of()),
@@ -439,18 +432,6 @@ class RunOutputsTest {
     }
 
     @Test
-    void a_confirmation_that_was_not_sent_can_be_requested_again_after_seconds() throws Exception {
-        MailAddress home = new MailAddress("ada@home.example");
-        mailRefusals.add(new IOException("550 no such mailbox"));
-        assertThatThrownBy(() -> mail.sendConfirmation(ADA, home)).hasMessageContaining("could not send");
-        lab.clock.advance(Duration.ofSeconds(5));
-        mail.sendConfirmation(ADA, home);
-        assertThat(nextMail().to()).isEqualTo(home);
-        lab.clock.advance(Duration.ofSeconds(5));
-        assertThatThrownBy(() -> mail.sendConfirmation(ADA, home)).hasMessageContaining("only one");
-    }
-
-    @Test
     void the_sources_are_copied_before_any_run() throws Exception {
         await(() -> lab.node(1).archives.has(live().bundle()));
     }
@@ -535,23 +516,6 @@ class RunOutputsTest {
         lab.clock.advance(Duration.ofDays(1));
         mail.finished(app(), failed);
         assertThat(nextMail().to()).hasToString("ben@lab.example");
-    }
-
-    @Test
-    void an_address_must_be_confirmed_by_the_same_user_within_a_day() throws Exception {
-        MailAddress home = new MailAddress("ada@home.example");
-        String code = addresses.request(ADA, home);
-        assertThatThrownBy(() -> addresses.request(ADA, home)).hasMessageContaining("only one");
-        assertThatThrownBy(() -> addresses.confirm(ZOE, code)).hasMessageContaining("another user");
-        assertThat(addresses.of(ADA)).contains(new MailAddress("ada@lab.example"));
-        addresses.confirm(ADA, code);
-        assertThat(addresses.of(ADA)).contains(home);
-
-        lab.clock.advance(Duration.ofDays(1));
-        assertThatThrownBy(() -> addresses.confirm(ADA, code)).hasMessageContaining("expired");
-        lab.accounts.replaceByNewcomer("ada");
-        addresses.eraseRemoved();
-        assertThat(addresses.records().all()).isEmpty();
     }
 
     private void send(Mail email) throws IOException {
