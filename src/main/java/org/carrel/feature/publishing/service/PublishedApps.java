@@ -66,7 +66,7 @@ public record PublishedApps(
         Audit audit,
         InstantSource time)
         implements Publishing {
-    static final int MAX_APPS = 500;
+    static final int MAX_APPS = 1000;
     static final int MAX_APPS_PER_PUBLISHER = 100;
 
     private static final SecureRandom RANDOM = new SecureRandom();

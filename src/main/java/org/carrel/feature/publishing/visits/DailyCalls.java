@@ -9,8 +9,8 @@ import org.carrel.cluster.store.RecordType;
 /// The calls of one app on one day in UTC. The component names are a storage format.
 /// @param byWriter the count of each gateway process. Only that process raises its count, so merging loses no calls
 public record DailyCalls(long epochDay, Map<String, Long> byWriter) {
-    /// The maximum number of records, which is more than 500 apps need for a report.
-    private static final int MAX_RECORDS = 20_000;
+    /// The maximum number of records, which is more than 1,000 apps need for a report.
+    private static final int MAX_RECORDS = 40_000;
 
     public static final RecordType<DailyCalls> TYPE = RecordType.of(
                     "published-calls", DailyCalls.class, DailyCalls::merged, MAX_RECORDS)

@@ -20,7 +20,7 @@ import org.carrel.domain.user.Owner;
 /// @param lastDayByReader the epoch day of each signed-in reader's last visit, by a digest of the reader's name
 public record DocumentVisits(List<DailyCalls> days, Map<String, Long> lastDayByReader) {
     static final int MAX_READERS = 2_000;
-    private static final int MAX_RECORDS = 20_000;
+    private static final int MAX_RECORDS = 40_000;
     private static final int READER_BYTES = 4;
 
     static final DocumentVisits NONE = new DocumentVisits(List.of(), Map.of());
