@@ -1,15 +1,15 @@
 // Everything on this cluster, for administrators.
 import { facts, list, me as askMe, stillIn } from "./api.js";
 import { fill, h } from "./dom.js";
-import { connection, frame, nameTab, showLog, stop, toast } from "./frame.js";
+import { connection, frame, nameTab, toast } from "./frame.js";
 import { machinesHint, machinesTable, showMachines } from "./machines.js";
 import { isSilentMachine, silenceOf } from "./node.js";
-import { isLive, isPersons, isSilent, isWarm, titleOf, willStop } from "./session.js";
+import { isLive, isPersons, isWarm, titleOf } from "./session.js";
+import { sessionTable } from "./sessiontable.js";
 import { follow } from "./stream.js";
-import { ownersWords, stateChip, whose } from "./whose.js";
-import { ago, at, bytes, n, percent, t } from "./words.js";
+import { batched } from "./table.js";
+import { n, t } from "./words.js";
 
-let describeQueue;
 let alerts;
 const me = facts().me ?? (await askMe());
 const main = frame({ me });
@@ -20,53 +20,26 @@ const troubleRows = h("ul.troubles");
 const troubleBox = h("section.sheet.attention", { "aria-labelledby": "troubles", hidden: true }, h("h2", { id: "troubles" }, t("admin.troubles")), troubleRows);
 /** whether all is well, in one sentence */
 const summary = h("p.summary", { role: "status" });
-const rows = h("tbody");
+const userTable = sessionTable(t("admin.sessions"), (session) => titleOf(session, apps));
 /** what no person has open: services, ready sessions */
-const otherRows = h("tbody");
-const otherCount = h("summary", { id: "others-heading" });
-const others = h("details.others", { hidden: true }, otherCount, sessionTable("others-heading", otherRows));
-const none = h("p.empty", { hidden: true });
-const count = h("p.soft");
-const filter = h("input", {
-  type: "search",
-  "aria-label": t("admin.filter"),
-  placeholder: t("admin.filter"),
-  autocomplete: "off",
-  oninput: showSessions,
-});
+const otherTable = sessionTable(t("admin.other-sessions"), (session) => titleOf(session, apps));
+const otherCount = h("summary");
+const others = h("details.others", { hidden: true }, otherCount, otherTable.element);
 main.append(
   h("div.row.between", {}, h("h1", {}, t("admin.title")), h("div.row", { id: "actions" })),
   summary,
   troubleBox,
   h("section", { "aria-labelledby": "nodes" }, h("h2", { id: "nodes" }, t("admin.nodes")), machinesTable, machinesHint),
-  h(
-    "section",
-    { "aria-labelledby": "sessions" },
-    h(
-      "div.section-head",
-      {},
-      h("h2", { id: "sessions" }, t("admin.sessions")),
-      count,
-      h("div.row.filters", {}, h("div.search", {}, filter)),
-    ),
-    sessionTable("sessions", rows),
-    none,
-    others,
-  ),
+  h("section", { "aria-labelledby": "sessions" }, h("h2", { id: "sessions" }, t("admin.sessions")), userTable.element, others),
 );
-
-/** @param heading id of what it is called by */
-function sessionTable(heading, body) {
-  const columns = ["owner", "app", "node", "state", "since", "cpu", "memory", "used", "stops", "acts"];
-  const head = h("tr", {}, ...columns.map((column) => h("th", { scope: "col", class: `c-${column}` }, t(`admin.column.${column}`))));
-  return h("div.table-box", {}, h("table", { "aria-labelledby": heading }, h("thead", {}, head), body));
-}
 
 let apps = new Map();
 let troubles = [];
 let checked = false;
 let sessions = new Map();
 let nodes = new Map();
+let isLoaded = false;
+const showSoon = batched(show);
 
 follow("/api/v1/events?all=true", {
   open: () => {
@@ -77,21 +50,21 @@ follow("/api/v1/events?all=true", {
   refused: stillIn,
   gone: ({ id }) => {
     sessions.delete(id);
-    showSessions();
+    showSoon();
   },
   session: (session) => {
     sessions.set(session.id, session);
-    showSessions();
+    showSoon();
   },
   node: (node) => {
     nodes.set(node.name, node);
-    showNodes();
+    showSoon();
   },
 }, me.user);
 load();
 setInterval(() => {
-  showSessions();
-  showNodes();
+  userTable.refresh();
+  otherTable.refresh();
   loadTroubles();
   loadRest();
 }, 20000);
@@ -99,15 +72,16 @@ document.addEventListener("visibilitychange", () => document.hidden || load());
 
 async function load() {
   try {
-    const [catalogue, present, machines] = await Promise.all([list("/apps"), list("/sessions?all=true"), list("/nodes")]);
+    const [catalogue, present, machines] = await Promise.all([list("/app-titles"), list("/sessions?all=true"), list("/nodes")]);
     apps = new Map(catalogue.map((app) => [app.id, app]));
     sessions = new Map(present.map((session) => [session.id, session]));
     nodes = new Map(machines.map((node) => [node.name, node]));
-    showNodes();
-    showSessions();
+    isLoaded = true;
+    show();
     await Promise.all([loadTroubles(), loadRest()]);
   } catch (trouble) {
-    if (trouble.status !== 401) toast(trouble.message, "bad");
+    if (!isLoaded) userTable.fail(trouble.message);
+    else if (trouble.status !== 401) toast(trouble.message, "bad");
   }
 }
 
@@ -133,7 +107,7 @@ function showTroubles() {
   const count = silent.length + troubles.length;
   const people = new Set(live.filter(isPersons).map(({ owner }) => owner));
   const values = { machines: n("admin.machines", nodes.size), people: n("admin.people", people.size), sessions: n("admin.count", live.filter(isPersons).length) };
-  summary.textContent = count ? n("admin.wrong", count, values) : t(checked ? "admin.well" : "admin.checking", values);
+  fill(summary, count ? n("admin.wrong", count, values) : t(checked ? "admin.well" : "admin.checking", values));
   troubleBox.hidden = count === 0;
   fill(
     troubleRows,
@@ -145,63 +119,14 @@ function showTroubles() {
   );
 }
 
-function showNodes() {
+function show() {
+  if (!isLoaded) return;
+  const live = [...sessions.values()].filter(isLive).sort((a, b) => a.since.localeCompare(b.since));
+  const rest = live.filter((session) => !isPersons(session));
+  userTable.set(live.filter(isPersons));
+  otherTable.set(rest);
+  others.hidden = rest.length === 0;
+  fill(otherCount, n("admin.others", rest.length));
   showMachines([...nodes.values()], load);
   showTroubles();
-}
-
-async function loadQueues() {
-  describeQueue = null;
-  const [{ queueOutlook }, { said }] = await Promise.all([import("./queue.js"), import("./said.js")]);
-  describeQueue = (queue) => [said(queue.reasonMessage ?? queue.reason), " ", queueOutlook(queue).join(" ")];
-  showSessions();
-}
-
-function showSessions() {
-  const wanted = filter.value.trim().toLocaleLowerCase().split(/\s+/);
-  const found = [...sessions.values()]
-    .filter(isLive)
-    .filter((session) => {
-      const words = `${session.owner} ${ownersWords(session)} ${session.ownerName ?? ""} ${titleOf(session, apps)} ${session.app} ${session.node} ${session.state} ${session.id}`;
-      return wanted.every((word) => words.toLocaleLowerCase().includes(word));
-    })
-    .sort((a, b) => a.owner.localeCompare(b.owner) || a.since.localeCompare(b.since));
-  const theirs = found.filter(isPersons);
-  const rest = found.filter((session) => !isPersons(session));
-  fill(rows, ...theirs.map(row));
-  fill(count, n("admin.count", theirs.length));
-  fill(otherRows, ...rest.map(row));
-  others.hidden = rest.length === 0;
-  otherCount.textContent = n("admin.others", rest.length);
-  none.hidden = theirs.length > 0;
-  none.textContent = t(filter.value.trim() ? "admin.no-match" : "admin.none");
-  showTroubles();
-}
-
-function row(session) {
-  const title = titleOf(session, apps);
-  const who = whose(session);
-  const named = (verb) => `${t(verb)}: ${title}, ${session.owner}`;
-  if (session.queue && describeQueue === undefined) loadQueues();
-  const cell = (name, ...matter) => h("td", { class: `c-${name}`, "data-label": t(`admin.column.${name}`) }, ...matter);
-  return h(
-    "tr",
-    { key: session.id },
-    h("th", { scope: "row", class: "c-owner" }, who),
-    cell("app", h("span", { title: session.pid == null ? session.id : `${session.id}, pid ${session.pid}` }, title), session.project && h("span.soft", {}, ` ${session.project}`)),
-    cell("node", session.node),
-    cell("state", stateChip(session), session.queue && h("p.soft.queue", {}, describeQueue?.(session.queue))),
-    cell("since", h("time", { datetime: session.since, title: at(session.since) }, ago(session.since))),
-    cell("cpu", session.cpuPercent == null ? "–" : percent(session.cpuPercent)),
-    cell("memory", session.memoryBytes == null ? "–" : bytes(session.memoryBytes)),
-    cell("used", session.lastInput ? ago(session.lastInput) : "–"),
-    cell("stops", willStop(session) ? at(session.stopsAt) : "–"),
-    isSilent(session) ? cell("acts") : cell(
-      "acts",
-      h("button.quiet", { type: "button", onclick: () => showLog(session.id, title), "aria-label": named("session.log") }, t("session.log")),
-      session.state === "ready" && !ownersWords(session) && h("a.button.quiet", { href: `/join?session=${session.id}`, "aria-label": named("admin.join") }, t("admin.join")),
-      session.state !== "draining" &&
-        h("button.quiet.bad", { type: "button", onclick: () => stop(session, `${title} (${session.owner})`), "aria-label": named("session.stop") }, t("session.stop")),
-    ),
-  );
 }

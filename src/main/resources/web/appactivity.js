@@ -1,19 +1,17 @@
 // Shows an app's managers its current sessions, its activity in the last month, and its link.
-import { facts, get, list } from "./api.js";
+import { get, list } from "./api.js";
 import { fill, h } from "./dom.js";
 import { failureOf } from "./failures.js";
-import { showLog, toast } from "./frame.js";
-import { isLive, isPersons, isSilent, isTrial, previewOf } from "./session.js";
-import { stateChip, whose } from "./whose.js";
-import { ago, at, n, t } from "./words.js";
+import { toast } from "./frame.js";
+import { isLive, isPersons, isTrial } from "./session.js";
+import { whose } from "./whose.js";
+import { at, n, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Session a REST resource */
-/** @typedef {(session: Session) => Node | false} Action a button for the row of a running session */
+/** @typedef {(session: Session) => import("./tablerows.js").Action | false} Action an item for the menu of a running session */
 
 const MAX = 200;
 const FAILURES_SHOWN = 5;
-const COLUMNS = ["owner", "state", "since", "used", "node"];
-const { me } = facts();
 
 /** @param {string} url */
 export function linkField(url) {
@@ -31,7 +29,9 @@ export function linkField(url) {
  */
 export function appUse(action) {
   const summary = h("p.summary", { role: "status" });
-  const present = h("section", { "aria-labelledby": "present" });
+  const present = h("section", { "aria-labelledby": "present" }, h("h2", { id: "present" }, t("app.present")));
+  const table = import("./presenttable.js").then(({ presentTable }) => presentTable(action));
+  table.then(({ element }) => present.append(element));
   const failed = h("section", { "aria-labelledby": "failed", hidden: true });
   const history = h("a", {}, t("app.history"));
   const historyLink = h("p", {}, history);
@@ -47,6 +47,9 @@ export function appUse(action) {
     history.href = `/history?${wanted}`;
     const [sessions, { items }] = await Promise.all([list(`/sessions?${wanted}&all=true`), get(`/history?${wanted}&all=true&most=${MAX}`)]);
     const live = sessions.filter(isLive);
+    const presentSessions = await table;
+    presentSessions.set(live.filter(isUse));
+    presentSessions.refresh();
     show(live, items.filter(isUse), items.length === MAX);
     const path = `/apps/${encodeURIComponent(app)}/written-files`;
     const files = await get(path);
@@ -69,7 +72,6 @@ export function appUse(action) {
     const failures = [...crashed, ...broken].map((session) => ({ session, ...failureOf(session) })).sort((a, b) => b.time.localeCompare(a.time));
     const atLeast = (/** @type {string} */ key, /** @type {number} */ count) => n(key, count, isPart ? { count: `${count}+` } : {});
     summary.textContent = [n("app.open", new Set(open.map(({ owner }) => owner)).size), ...(crashed.length > 0 ? [n("app.crashed", crashed.length)] : []), atLeast("app.past", past.length), atLeast("app.broken", broken.length)].join(" ");
-    fill(present, h("h2", { id: "present" }, t("app.present")), open.length > 0 ? table(open, action) : h("p.empty", {}, t("app.nobody")));
     failed.hidden = failures.length === 0;
     fill(failed, h("h2", { id: "failed" }, t("app.failed")), h("ul.troubles", {}, failures.slice(0, FAILURES_SHOWN).map(failure)));
   }
@@ -80,40 +82,6 @@ export function appUse(action) {
 /** @param {Session} session */
 function isUse(session) {
   return isPersons(session) && !isTrial(session);
-}
-
-/**
- * @param {Session[]} open
- * @param {Action} [action]
- */
-function table(open, action) {
-  const hasLogs = open.some(({ appOwners }) => appOwners && (me.admin || appOwners.includes(me.user)));
-  const heads = [...COLUMNS.map((column) => t(`admin.column.${column}`)), ...(hasLogs ? [t("admin.column.acts")] : [])];
-  return h(
-    "div.table-box",
-    {},
-    h("table", { "aria-labelledby": "present" }, h("thead", {}, h("tr", {}, heads.map((head) => h("th", { scope: "col" }, head)))), h("tbody", {}, open.map((session) => row(session, hasLogs, action)))),
-  );
-}
-
-/**
- * @param {Session} session
- * @param {boolean} hasLog
- * @param {Action} [action]
- */
-function row(session, hasLog, action) {
-  const cell = (/** @type {string} */ name, /** @type {any} */ matter) => h("td", { "data-label": t(`admin.column.${name}`) }, matter);
-  const version = previewOf(session) || (session.version && t("app.version", { number: session.version }));
-  return h(
-    "tr",
-    { key: session.id },
-    h("th", { scope: "row", class: "c-owner" }, whose(session), version && h("span.soft", {}, ` · ${version}`)),
-    cell("state", stateChip(session)),
-    cell("since", ago(session.since)),
-    cell("used", session.lastInput ? ago(session.lastInput) : "–"),
-    cell("node", session.node),
-    hasLog && h("td.c-log", {}, !isSilent(session) && [h("button.quiet", { type: "button", onclick: () => showLog(session.id, session.owner), "aria-label": `${t("session.log")}: ${session.owner}` }, t("session.log")), action?.(session)]),
-  );
 }
 
 /** @param {{ session: Session } & ReturnType<typeof failureOf>} failure */

@@ -88,11 +88,17 @@ export function showLog(session, title) {
  * @param {string} title
  */
 export async function stop(session, title) {
-  const why = h("input", { id: "stop-reason", maxlength: MAX_REASON, autocomplete: "off" });
-  const field = session.owner !== facts().me?.user && h("div.field", {}, h("label", { for: why.id }, t("stop.reason")), why);
+  const reason = stopReason();
+  const field = session.owner !== facts().me?.user && reason.field;
   const sentence = t(session.workspace ? `bar.workspace.${session.workspace.state}` : "stop.sentence");
   if (!(await confirm(t("stop.title", { title }), sentence, t("stop.verb"), field))) return;
-  await remove(`/sessions/${session.id}${why.value && `?reason=${encodeURIComponent(why.value)}`}`);
+  await remove(`/sessions/${session.id}${reason.query()}`);
+}
+
+/** Returns a field for the reason of a stop, and a function that turns its value into a query string. */
+export function stopReason() {
+  const why = h("input", { id: "stop-reason", maxlength: MAX_REASON, autocomplete: "off" });
+  return { field: h("div.field", {}, h("label", { for: why.id }, t("stop.reason")), why), query: () => why.value && `?reason=${encodeURIComponent(why.value)}` };
 }
 
 /**

@@ -1,43 +1,38 @@
 // Lists ended sessions and why they ended. Administrators and app managers also see other users' sessions.
 import { facts, list } from "./api.js";
-import { h } from "./dom.js";
+import { fill, h } from "./dom.js";
 import { frame, showLog } from "./frame.js";
 import { asked, dayField, recordsPage, userField } from "./records.js";
 import { said } from "./said.js";
 import { titleOf } from "./session.js";
 import { ownerLabel, whose } from "./whose.js";
-import { at, duration, t } from "./words.js";
+import { at, duration, locale, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Session a REST resource */
 
-const MAX = 200;
+const PER_REQUEST = 200;
 const { me } = facts();
 const main = frame({ me });
 /** @type {import("./records.js").Words} */
 const word = (name, values) => t(`history.${name}`, values);
 
 /** @type {Map<string, Record<string, any>>} */
-const apps = new Map((await list("/apps").catch(() => [])).map((/** @type {any} */ app) => [app.id, app]));
+const apps = new Map();
 const named = asked.get("app");
-// The app was removed, or is not available to this user.
-if (named && !apps.has(named)) apps.set(named, { id: named, title: named });
-const app = h(
-  "select",
-  { name: "app", "aria-label": t("history.app") },
-  h("option", { value: "" }, t("history.every-app")),
-  ...[...apps.values()].map(({ id, title }) => h("option", { value: id, selected: id === named }, title)),
-);
+const app = h("select", { name: "app", "aria-label": t("history.app") });
+// The app of a link may have been removed.
+offer([...(named ? [{ id: named, title: named }] : []), ...(await list("/app-titles").catch(() => []))], named ?? "");
+// Finding removed apps needs a search on every node, so the table does not wait for it.
+list("/app-titles?history=true").then(offer, () => {});
 const failed = h("select", { name: "failed", "aria-label": t("history.outcome") }, h("option", { value: "" }, t("history.any-outcome")), h("option", { value: "true", selected: asked.get("failed") === "true" }, t("history.only-errors")));
 /** whether other users' sessions are shown too */
 let isOthers = me.admin;
-const more = h("p.soft", { hidden: true }, t("history.more", { count: MAX }));
 recordsPage(main, "/history", {
   word,
   fields: [...(me.admin ? [userField()] : []), app, failed, dayField()],
-  always: { all: "true", most: String(MAX) }, // limited to what this user may see
+  always: { all: "true", most: String(PER_REQUEST), "skip-checks": "true" }, // limited to what this user may see
   loaded({ items }) {
     isOthers = me.admin || items.some(({ owner }) => owner !== me.user);
-    more.hidden = items.length < MAX;
   },
   table: {
     name: (session) => `${titleOf(session, apps)}, ${at(session.endedAt)}`,
@@ -52,7 +47,15 @@ recordsPage(main, "/history", {
     actions: (session) => [(me.admin || (session.appOwners ?? [session.owner]).includes(me.user)) && { label: t("session.log"), run: () => showLog(session.id, titleOf(session, apps)) }],
   },
 });
-main.append(more);
+
+/** @param {{ id: string, title: string }[]} found more apps for the filter */
+function offer(found, chosen = app.value) {
+  for (const each of found) apps.set(each.id, each);
+  const { compare } = new Intl.Collator(locale, { numeric: true });
+  const sorted = [...apps.values()].sort((a, b) => compare(a.title, b.title));
+  fill(app, h("option", { value: "" }, t("history.every-app")), sorted.map(({ id, title }) => h("option", { key: id, value: id }, title)));
+  app.value = chosen;
+}
 
 /** @param {Session} session */
 function endOf({ since, endedAt }) {

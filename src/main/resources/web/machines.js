@@ -1,25 +1,29 @@
 // A table of the cluster's machines and their capacity, fullest first.
 import { fill, h } from "./dom.js";
 import { gauge, levelsOf, share, warmHint } from "./gauges.js";
-import { drainButton, isSilentMachine, stateChip } from "./node.js";
+import { drainAction, isSilentMachine, stateChip, stateOf } from "./node.js";
+import { dataTable } from "./table.js";
 import { percent, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Machine a node from the API */
 
-const COLUMNS = ["node", "state", "sessions", "memory", "cpu", "busy", "acts"];
-const rows = h("tbody");
+let onDrained = () => {};
+const table = dataTable({
+  label: t("admin.nodes"),
+  key: ({ name }) => name,
+  columns: [
+    { id: "node", label: t("machines.node"), header: true, value: ({ name }) => name, cell: ({ name }) => h("a", { href: "/cluster" }, name) },
+    { id: "state", label: t("machines.state"), value: stateOf, cell: stateChip },
+    levelColumn("sessions"),
+    levelColumn("memory"),
+    levelColumn("cpu"),
+    measuredColumn("busy", ({ cpuPercent }) => cpuPercent, ({ cpuPercent }) => percent(cpuPercent)),
+  ],
+  actions: (node) => [["up", "draining"].includes(node.state) && drainAction(node, onDrained)],
+});
 
 export const machinesHint = h("p.hint");
-export const machinesTable = h(
-  "div.table-box",
-  {},
-  h(
-    "table",
-    { "aria-labelledby": "nodes" },
-    h("thead", {}, h("tr", {}, ...COLUMNS.map((column) => h("th", { scope: "col", class: `c-${column}` }, t(`machines.${column}`))))),
-    rows,
-  ),
-);
+export const machinesTable = table.element;
 
 /**
  * Returns the used share of the scarcest resource.
@@ -35,25 +39,23 @@ function fullness(node) {
  */
 export function showMachines(nodes, drained) {
   const rank = (/** @type {Machine} */ node) => (isSilentMachine(node) ? 2 : fullness(node));
-  fill(rows, ...[...nodes].sort((a, b) => rank(b) - rank(a) || a.name.localeCompare(b.name)).map((node) => row(node, drained)));
-  machinesHint.textContent = warmHint(nodes);
+  onDrained = drained;
+  table.set([...nodes].sort((a, b) => rank(b) - rank(a) || a.name.localeCompare(b.name)));
+  fill(machinesHint, warmHint(nodes));
+}
+
+/** @param {"sessions" | "memory" | "cpu"} id */
+function levelColumn(id) {
+  return measuredColumn(id, (node) => share(levelsOf(node)[id]), (node) => (id === "sessions" || !node.engine ? gauge(t(`machines.${id}`), levelsOf(node)[id]) : "–"));
 }
 
 /**
- * @param {Machine} node
- * @param {() => void} drained
+ * Hides an unreachable node's last values, which would look current.
+ * @param {string} id
+ * @param {(node: Machine) => number} value
+ * @param {(node: Machine) => any} cell
+ * @return {import("./tablerows.js").Column}
  */
-function row(node, drained) {
-  const cell = (/** @type {string} */ name, /** @type {any[]} */ ...matter) => h("td", { class: `c-${name}`, "data-label": t(`machines.${name}`) }, ...matter);
-  // An unreachable node's last values would look current.
-  const isKnown = !isSilentMachine(node);
-  return h(
-    "tr",
-    { key: node.name },
-    h("th", { scope: "row", class: "c-owner" }, h("a", { href: "/cluster" }, node.name)),
-    cell("state", stateChip(node)),
-    ...Object.entries(levelsOf(node)).map(([name, level]) => cell(name, isKnown && (name === "sessions" || !node.engine) ? gauge(t(`machines.${name}`), level) : "–")),
-    cell("busy", isKnown ? percent(node.cpuPercent) : "–"),
-    cell("acts", ["up", "draining"].includes(node.state) && drainButton(node, drained, "button.quiet")),
-  );
+function measuredColumn(id, value, cell) {
+  return { id, label: t(`machines.${id}`), numeric: id !== "sessions", descending: true, value: (node) => (isSilentMachine(node) ? undefined : value(node)), cell: (node) => (isSilentMachine(node) ? "–" : cell(node)) };
 }

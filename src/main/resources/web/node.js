@@ -27,10 +27,14 @@ export function stateChip(node) {
   return h("span.chip", { class: `chip ${CHIPS[node.state] ?? "ended"}` }, stateOf(node));
 }
 
-export function drainButton(node, drained, kind = "button.plain") {
+export function drainAction(node, drained) {
   const draining = node.state === "draining";
-  const words = t(draining ? "admin.undrain" : "admin.drain");
-  return h(kind, { type: "button", onclick: () => drain(node, draining, drained), "aria-label": `${words}: ${node.name}` }, words);
+  return { label: t(draining ? "admin.undrain" : "admin.drain"), run: () => drain(node, draining, drained) };
+}
+
+export function drainButton(node, drained) {
+  const { label, run } = drainAction(node, drained);
+  return h("button.plain", { type: "button", onclick: run, "aria-label": `${label}: ${node.name}` }, label);
 }
 
 async function drain(node, draining, drained) {

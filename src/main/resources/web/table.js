@@ -33,6 +33,7 @@ import { decimal, n, t } from "./words.js";
 
 const DEFAULT_PAGE_SIZE = 50;
 const MAX_QUERY_LENGTH = 200;
+const MAX_FETCHES = 25;
 const BATCH_MS = 250;
 
 /** @param {Options} options */
@@ -84,6 +85,7 @@ class DataTable {
     this.#isLoaded = true;
     this.#hasMore = hasMore;
     this.#draw();
+    this.#completeOrder();
   }
 
   /**
@@ -189,6 +191,7 @@ class DataTable {
     const sort = (/** @type {Column} */ column) => {
       model.sortBy(column);
       this.#turnTo(0);
+      this.#completeOrder();
     };
     const cells = headings(
       this.#options,
@@ -197,6 +200,14 @@ class DataTable {
     );
     fill(this.#head, this.#checkbox(t("table.select-page"), rows), cells);
     this.#check(this.#head, rows);
+  }
+
+  /** In another order than the server's, any of the remaining rows may belong on the first page. */
+  #completeOrder() {
+    if (!this.#hasMore || this.#isBusy || this.#model.hasInitialOrder()) return;
+    this.#whileBusy(async () => {
+      for (let fetches = 0; this.#hasMore && fetches < MAX_FETCHES; fetches++) await this.#options.more?.();
+    });
   }
 
   /** @param {any[]} rows */

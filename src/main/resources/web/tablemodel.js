@@ -57,6 +57,10 @@ export class TableModel {
     this.#sorted = undefined;
   }
 
+  hasInitialOrder() {
+    return !this.sortColumn || this.options.sort === `${this.isDescending ? "-" : ""}${this.sortColumn.id}`;
+  }
+
   /**
    * Returns the rows that contain every word, in order.
    * @param {string} query

@@ -12,6 +12,7 @@ public final class ApiProtocol {
     public static final String SESSIONS = ROOT + "/sessions";
     /// Lists the sessions that have ended.
     public static final String JOBS = ROOT + "/jobs";
+    public static final String APP_TITLES = ROOT + "/app-titles";
     public static final String HISTORY = ROOT + "/history";
     public static final String AUDIT = ROOT + "/audit";
     public static final String NODES = ROOT + "/nodes";

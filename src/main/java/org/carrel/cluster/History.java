@@ -50,11 +50,16 @@ public record History(Views views, Nodes nodes) {
             page.sessions().stream().filter(filter).forEach(it -> found.put(it.id(), it));
             unreachable.addAll(page.unreachable());
             if (page.sessions().size() < HistoryQuery.MAX_LIMIT) break;
-            // Other sessions may have ended at the same instant as the last one.
-            Instant last = endOf(page.sessions().getLast());
-            until = last.plusNanos(1).equals(until) ? last : last.plusNanos(1);
+            until = nextPageEnd(page.sessions(), until);
         }
         return new Found(found.values().stream().limit(limit).toList(), unreachable);
+    }
+
+    /// Returns the exclusive end of the page after a full page. The pages overlap, because other sessions may have
+    /// ended at the same instant as the last one.
+    public static Instant nextPageEnd(List<Session> page, Instant until) {
+        Instant last = endOf(page.getLast());
+        return last.plusNanos(1).equals(until) ? last : last.plusNanos(1);
     }
 
     public Optional<Session> find(SessionId id) throws InterruptedException {

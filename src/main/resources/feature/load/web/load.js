@@ -4,6 +4,7 @@ import { timeChart } from "./chart.js";
 import { fill, h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
 import { loadCharts, sum, waitText } from "./loadcharts.js";
+import { staticTable } from "./tablerows.js";
 import { bytes, decimal, n, percent, t } from "./words.js";
 
 /** @typedef {import("./loadcharts.js").Machine} Machine */
@@ -84,16 +85,12 @@ function note(items, status, key) {
 
 /** @param {Machine[]} items */
 function table(items) {
-  const head = ["load.machine", ...COLUMNS.map(([key]) => key)].map((key, index) => h(index ? "th.c-cpu" : "th", { scope: "col" }, t(key)));
-  const rows = items.map(({ node, status, history }) =>
-    h(
-      "tr",
-      { key: node },
-      h("th.c-owner", { scope: "row" }, h("a", { href: address(node), "aria-current": node === selectedNode && "true" }, node)),
-      history ? COLUMNS.map(([key, cell]) => h("td.c-cpu", { "data-label": t(key) }, cell(history))) : h("td.soft", { colspan: COLUMNS.length }, t(`load.status.${status}`)),
-    ),
-  );
-  return h("div.table-box", {}, h("table", { "aria-label": t("load.machines") }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, rows)));
+  const link = (/** @type {Machine} */ { node, status, history }) => [
+    h("a", { href: address(node), "aria-current": node === selectedNode && "true" }, node),
+    !history && h("p.hint", {}, t(`load.status.${status}`)),
+  ];
+  const figures = COLUMNS.map(([key, cell]) => ({ id: key.replace(".", "-"), label: t(key), numeric: true, cell: (/** @type {Machine} */ { history }) => (history ? cell(history) : "–") }));
+  return staticTable({ label: t("load.machines"), key: ({ node }) => node, columns: [{ id: "node", label: t("load.machine"), header: true, cell: link }, ...figures] }, items);
 }
 
 /** @type {(values: (number | null)[], format: (value: number) => string) => string} */

@@ -21,7 +21,7 @@ const online = connection(main);
 const head = h("div.stack");
 const [versions, audience, end] = ["versions", "audience", "end"].map((id) => h("section.stack", { "aria-labelledby": id }));
 const build = buildLog({ path: ({ id }) => `${RESOURCE}/deployments/${id}`, title: ({ version }) => t("build.title", { number: version }), field: "deployment" }, look);
-const use = appUse((session) => button("button.quiet.bad", "session.stop", async () => (await forms()).stopSessions(guid, [session]), session.owner));
+const use = appUse((session) => mayPublish && { label: t("session.stop"), danger: true, run: () => act(async () => (await forms()).stopSessions(guid, [session])) });
 const used = h("div.use", { hidden: true }, sectionsAt("use"), use.parts);
 let looks = 0;
 let newestLook = Promise.resolve();

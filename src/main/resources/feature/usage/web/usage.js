@@ -4,6 +4,7 @@ import { timeChart } from "./chart.js";
 import { fill, h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
 import { money } from "./numbers.js";
+import { dataTable } from "./table.js";
 import { decimal, duration, n, now, percent, t } from "./words.js";
 import { zoneHint } from "./zone.js";
 
@@ -21,14 +22,14 @@ const by = choice("by", me.admin ? ["user", "group", "app", "place"] : ["app"], 
 const missing = h("p.sheet.attention", { hidden: true });
 const sums = h("ul.facts.sums");
 const chart = h("div");
-const table = h("div.table-box");
+const table = h("div.usage-table");
 const none = h("p.empty", { hidden: true }, t("usage.none"));
 const filled = h("div.filled", {}, h("section.sheet.usage", {}, chart, sums), table);
 main.append(h("div.section-head", {}, h("h1", {}, t(me.admin ? "usage.title" : "usage.mine")), h("div.row.choose", {}, me.admin && what, span, me.admin && by)), zoneHint(), missing, none, filled);
 
 let asked = 0;
 /** titles of apps, by their ids */
-const titles = new Map((await list("/apps").catch(() => [])).map(({ id, title }) => [id, title]));
+const titles = new Map((await list("/app-titles").catch(() => [])).map(({ id, title }) => [id, title]));
 look();
 
 function choice(name, words, present) {
@@ -70,7 +71,7 @@ function show(overTime, each) {
   filled.hidden = each.items.length === 0;
   chart.replaceChildren(bars(overTime));
   fill(sums, ...sentences(overTime.items).map((words) => h("li", {}, words)));
-  fill(table, rows(each.items));
+  table.replaceChildren(rows(each.items));
 }
 
 function seconds(line, part) {
@@ -119,17 +120,21 @@ function nameOf({ name }) {
 function rows(items) {
   const paid = items.some((line) => line.money > 0);
   const columns = ["used", "idle", "warm", "booting", "cpu", "memory", paid && "money"].filter(Boolean);
-  const cells = {
-    cpu: (line) => hours(line.cpuSeconds),
-    memory: (line) => decimal(line.memoryGibHours),
-    money: (line) => money(line.money),
-  };
+  const fields = { cpu: "cpuSeconds", memory: "memoryGibHours", money: "money" };
+  const formats = { memory: decimal, money };
+  const value = (line, id) => (id in fields ? line[fields[id]] : seconds(line, id));
   const name = (column) => t(PARTS.includes(column) ? `usage.part.${column}` : `usage.column.${column}`);
   const sorted = [...items].sort((a, b) => seconds(b, "used") + seconds(b, "idle") - seconds(a, "used") - seconds(a, "idle"));
-  return h(
-    "table",
-    { "aria-label": t(`usage.by.${by.value}`) },
-    h("thead", {}, h("tr", {}, h("th", { scope: "col" }, t(`usage.by.${by.value}`)), ...columns.map((column) => h("th.c-cpu", { scope: "col" }, name(column))))),
-    h("tbody", {}, ...sorted.map((line) => h("tr", { key: line.name }, h("th.c-owner", { scope: "row" }, nameOf(line)), ...columns.map((column) => h("td.c-cpu", { "data-label": name(column) }, cells[column]?.(line) ?? hours(seconds(line, column))))))),
-  );
+  const label = t(`usage.by.${by.value}`);
+  const report = dataTable({
+    label,
+    key: (line) => line.name,
+    filter: t("usage.filter"),
+    columns: [
+      { id: "owner", label, header: true, value: nameOf },
+      ...columns.map((id) => ({ id, label: name(id), numeric: true, descending: true, value: (line) => value(line, id), cell: (line) => (formats[id] ?? hours)(value(line, id)) })),
+    ],
+  });
+  report.set(sorted);
+  return report.element;
 }

@@ -1,9 +1,12 @@
 // The users page, where administrators add, import, enable and disable users.
 import { facts, list, me as askMe, post, remove } from "./api.js";
+import { forEachRow, nameList } from "./bulk.js";
 import { proven } from "./confirm.js";
-import { fill, h } from "./dom.js";
+import { confirm } from "./dialogs.js";
+import { h } from "./dom.js";
 import { ask, field, links } from "./formdialogs.js";
-import { confirm, frame, nameTab, toast } from "./frame.js";
+import { frame, nameTab, toast } from "./frame.js";
+import { dataTable } from "./table.js";
 import { ago, at, has, n, t, userName } from "./words.js";
 
 /** @typedef {{ user: string, groups: string[], from: string, state: string, seen?: string, name?: string, email?: string }} User */
@@ -13,14 +16,45 @@ const me = told ?? (await askMe());
 const main = frame({ me });
 nameTab(t("people.title"));
 
-const COLUMNS = ["user", "state", "from", "groups", "seen", "acts"];
+/** @type {Record<string, string>} */
 const CHIPS = { active: "ready", invited: "reserved", disabled: "ended" };
-/** More rows would slow the page down, and the search finds the rest. */
-const MAX_SHOWN = 200;
 
-const rows = h("tbody");
-const count = h("p.soft", { role: "status" });
-const filter = /** @type {HTMLInputElement} */ (h("input", { type: "search", "aria-label": t("people.filter"), placeholder: t("people.filter"), autocomplete: "off", oninput: show }));
+/** @type {Record<string, (one: User) => boolean>} the users to whom each action applies */
+const APPLIES = {
+  groups: ({ from }) => from !== "file",
+  link: ({ from, state }) => (from === "register" || proxies.includes(from)) && state !== "disabled",
+  "sign-out": ({ user, state }) => state === "active" && user !== me.user,
+  enable: ({ from, state }) => from !== "file" && state === "disabled",
+  disable: ({ from, state }) => from !== "file" && state !== "disabled",
+  remove: ({ from }) => from !== "file",
+};
+const DESTRUCTIVE = ["disable", "remove"];
+
+const nameOf = (/** @type {User} */ { user }) => userName(user);
+const stateOf = (/** @type {User} */ { state }) => t(`people.state.${state}`);
+const table = dataTable({
+  label: t("people.title"),
+  key: ({ user }) => user,
+  columns: [
+    { id: "owner", label: t("people.column.user"), header: true, value: nameOf, cell: (one) => [h("span", { title: one.email }, nameOf(one)), one.name && h("p.hint", {}, one.name)] },
+    { id: "state", label: t("people.column.state"), value: stateOf, cell: (one) => h("span", { class: `chip ${CHIPS[one.state] ?? ""}` }, stateOf(one)) },
+    { id: "from", label: t("people.column.from"), value: ({ from }) => (has(`people.from.${from}`) ? t(`people.from.${from}`) : from) },
+    { id: "groups", label: t("people.column.groups"), value: ({ groups }) => groups.join(", ") },
+    // Users who were never seen count as the oldest, so that sorting finds unused accounts.
+    { id: "seen", label: t("people.column.seen"), descending: true, value: ({ seen }) => (seen ? Date.parse(seen) : 0), cell: lastSeen },
+  ],
+  sort: "owner",
+  filter: t("people.filter"),
+  keywords: ({ user, name, email, groups, from, state }) => [user, name, email, ...groups, from, state].join(" "),
+  count: (total) => n("people.count", total),
+  actions: rowActions,
+  bulkActions: ["groups", "sign-out", "enable", "disable", "remove"].map((verb) => ({
+    ...describe(verb),
+    // "Select all" must not lock the administrator out.
+    applies: (one) => APPLIES[verb](one) && one.user !== me.user,
+    run: (users) => (verb === "groups" ? regroupAll(users) : applyToAll(verb, users)),
+  })),
+});
 main.append(
   h(
     "div.row.between",
@@ -35,58 +69,63 @@ main.append(
       h("button.plain", { type: "button", onclick: inviteAgain }, t("roster.links")),
     ),
   ),
-  h("div.section-head", {}, count, h("div.row.filters", {}, h("div.search", {}, filter))),
-  h("div.table-box", {}, h("table", { "aria-label": t("people.title") }, h("thead", {}, h("tr", {}, ...COLUMNS.map((column) => h("th", { scope: "col", class: `c-${column}` }, t(`people.column.${column}`))))), rows)),
+  table.element,
 );
-
-/** @type {User[]} */
-let users = [];
 await load();
 
-async function load() {
-  try {
-    users = await list("/users");
-    show();
-  } catch (trouble) {
-    say(trouble);
-  }
-}
-
-function show() {
-  const wanted = filter.value.trim().toLowerCase().split(/\s+/);
-  const found = users.filter((one) => wanted.every((word) => `${one.user} ${one.name ?? ""} ${one.email ?? ""} ${one.groups.join(" ")} ${one.from} ${one.state}`.toLowerCase().includes(word)));
-  fill(rows, ...found.slice(0, MAX_SHOWN).map(row));
-  fill(count, found.length > MAX_SHOWN ? t("people.count-shown", { shown: MAX_SHOWN, count: found.length }) : n("people.count", found.length));
+function load() {
+  return list("/users").then((users) => table.set(users), (error) => table.fail(error.message));
 }
 
 /** @param {User} one */
-function row(one) {
-  const cell = (/** @type {string} */ name, /** @type {any[]} */ ...matter) => h("td", { class: `c-${name}`, "data-label": t(`people.column.${name}`) }, ...matter);
-  return h(
-    "tr",
-    { key: one.user },
-    h("th", { scope: "row", class: "c-owner", title: one.email }, userName(one.user), one.name && h("p.hint", {}, one.name)),
-    cell("state", h("span.chip", { class: `chip ${CHIPS[/** @type {keyof typeof CHIPS} */ (one.state)] ?? ""}` }, t(`people.state.${one.state}`))),
-    cell("from", has(`people.from.${one.from}`) ? t(`people.from.${one.from}`) : one.from),
-    cell("groups", one.groups.join(", ") || "–"),
-    cell("seen", one.seen ? h("time", { datetime: one.seen, title: at(one.seen) }, ago(one.seen)) : ["file", "register"].includes(one.from) && one.state !== "invited" ? h("span.soft", {}, t("people.not-recorded")) : "–"),
-    cell("acts", ...acts(one)),
-  );
+function lastSeen({ seen, state }) {
+  if (seen) return h("time", { datetime: seen, title: at(seen) }, ago(seen));
+  return state === "invited" ? "–" : h("span.soft", {}, t("people.not-recorded"));
+}
+
+/** @param {string} verb */
+function describe(verb) {
+  return { label: t(`people.${verb}`), danger: DESTRUCTIVE.includes(verb) };
 }
 
 /** @param {User} one */
-function acts(one) {
-  const button = (/** @type {string} */ verb, /** @type {() => void} */ onclick, kind = "quiet") => h(`button.${kind}`, { type: "button", onclick, "aria-label": `${t(`people.${verb}`)}: ${one.user}` }, t(`people.${verb}`));
-  const out = one.state === "disabled";
-  const leave = one.state === "active" && one.user !== me.user && button("sign-out", () => signOut(one));
-  if (one.from === "file") return [leave];
-  return [
-    button("groups", () => regroup(one)),
-    (one.from === "register" || proxies.includes(one.from)) && !out && button("link", () => invite(one)),
-    leave,
-    button(out ? "enable" : "disable", () => change(() => post(`/users/${one.user}/${out ? "enable" : "disable"}`))),
-    button("remove", () => dismiss(one), "quiet.bad"),
-  ];
+function rowActions(one) {
+  const send = (/** @type {string} */ verb) => () => change(() => post(`/users/${one.user}/${verb}`));
+  const handlers = { groups: regroup, link: invite, "sign-out": signOut, enable: send("enable"), disable: send("disable"), remove: dismiss };
+  return Object.entries(handlers).map(([verb, run]) => APPLIES[verb](one) && { ...describe(verb), run: () => run(one) });
+}
+
+/**
+ * @param {string} verb
+ * @param {User[]} users
+ */
+async function applyToAll(verb, users) {
+  const { label } = describe(verb);
+  const title = t("people.several.title", { verb: label, users: n("people.count", users.length) });
+  if (!(await confirm(title, t(`people.several.${verb}`), label, nameList(users.map(nameOf))))) return false;
+  return changeAll(users, (path) => (verb === "remove" ? remove(path) : post(`${path}/${verb}`)));
+}
+
+/**
+ * @param {User[]} users
+ * @return false, which keeps the selection for further changes
+ */
+function regroupAll(users) {
+  const fields = [nameList(users.map(nameOf)), field("added", t("people.groups.add")), field("removed", t("people.groups.remove"))];
+  ask(t("people.groups.title", { user: n("people.count", users.length) }), t("people.save"), fields, (typed) => {
+    changeAll(users, (path) => post(`${path}/groups`, { add: groupsOf(typed, "added"), remove: groupsOf(typed, "removed") }));
+  });
+  return false;
+}
+
+/**
+ * @param {User[]} users
+ * @param {(path: string) => Promise<unknown>} send
+ */
+async function changeAll(users, send) {
+  // Ask for the password before the page starts to look busy.
+  if (!(await proven(me.user, async () => true))) return false;
+  return forEachRow(users, nameOf, ({ user }) => proven(me.user, () => send(`/users/${user}`))).finally(load);
 }
 
 /**
@@ -126,7 +165,9 @@ async function dismiss(one) {
 }
 
 /** @param {FormData} typed */
-const groupsOf = (typed) => String(typed.get("groups")).split(/[\s,;]+/).filter(Boolean);
+function groupsOf(typed, name = "groups") {
+  return String(typed.get(name)).split(/[\s,;]+/).filter(Boolean);
+}
 
 function add() {
   ask(t("people.add"), t("people.add"), [field("user", t("signin.user"), { required: true, maxlength: "64", pattern: "[a-z0-9_][a-z0-9_.@\\-]*" }), field("groups", t("people.column.groups"))], async (typed) => {

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
+import org.carrel.support.Tables;
 import org.carrel.support.tier.DefaultTier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,7 +127,7 @@ class PublishedPageTest {
         assertThat(ada.locator("#versions")).isFocused();
         press(ada, "Roll back: Version 1");
         assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
-        press(ada, "Log: ada");
+        Tables.act(ada, "ada", "Log");
         assertThat(ada.locator("dialog .log")).containsText("Listening");
         ada.keyboard().press("Escape");
     }

@@ -768,6 +768,7 @@ class PagesInBrowserTest {
         assertAccessible();
         closeDialog(add);
 
+        page.getByLabel("Actions for ben").press("Enter");
         openDialog(button("Edit groups…: ben"));
         assertThat(page.locator("#groups")).isFocused();
         page.keyboard().type("staff,\n");
@@ -781,6 +782,24 @@ class PagesInBrowserTest {
         openDialog(button("Import a class list"));
     }
 
+    @Test
+    void stopping_several_sessions_ends_at_the_first_failure() {
+        open("/admin");
+        List<String> requests = new ArrayList<>();
+        page.route(url -> url.endsWith("?reason=Repair"), route -> {
+            requests.add(route.request().method());
+            route.fulfill(new Route.FulfillOptions()
+                    .setHeaders(Map.of("X-Carrel-Status", requests.size() == 1 ? "404" : "409"))
+                    .setBody("{\"detail\":\"not now\"}"));
+        });
+        page.getByLabel("Select this page").first().check();
+        Tables.actOnSelected(page, "Stop");
+        page.fill("#stop-reason", "Repair");
+        page.click("dialog .danger");
+        assertThat(page.locator(".toast.bad")).hasText(Pattern.compile("Done: 1 of [3-9].*failed for .*not now"));
+        assertThat(requests).containsExactly("DELETE", "DELETE");
+    }
+
     /// This test covers the dialogs that no other test opens.
     @Test
     void dialogs_open_and_close_by_keyboard_and_have_no_accessibility_violations() throws IOException {
@@ -788,8 +807,13 @@ class PagesInBrowserTest {
         tryDialog(button("Start another…: Old Faithful"));
         open("/admin");
         tryDialog(button("Post an announcement"));
-        tryDialog(button("Log: "));
-        tryDialog(button("Stop: ").last());
+        Locator menu = page.locator("[aria-labelledby=sessions] .menu:has(.destructive) summary:visible")
+                .last();
+        for (String item : List.of("Log: ", "Stop: ")) {
+            menu.press("Enter");
+            openDialog(button(item));
+            closeDialog(menu);
+        }
         open("/pools");
         tryDialog(button("Resize…"));
         tryDialog(page.locator(".slot"));
@@ -1000,6 +1024,7 @@ class PagesInBrowserTest {
         assertThat(box.locator("tbody tr")).hasCount(1);
         assertThat(box.locator("tbody tr")).containsText("2 of 2 sessions");
         assertThat(box.locator("tbody tr")).containsText("+10:00 h");
+        box.locator("tbody summary").click();
         box.locator("tbody button").click();
         await(() -> portal.unsafeCalls.contains("DELETE /api/v1/quotas/ada/grants/1f00ba4d sample-token"));
     }
@@ -1150,6 +1175,7 @@ class PagesInBrowserTest {
         assertThat(box.locator("tbody tr").first()).containsText("10.0.0.5:41210 via n1");
         assertThat(box.locator("tbody tr").nth(1)).containsText("Client disconnected");
         assertThat(box.locator("tbody button")).hasCount(2);
+        box.locator("tbody summary").first().click();
         box.locator("tbody button").first().click();
         page.locator("dialog .danger").click();
         await(() -> portal.unsafeCalls.contains("DELETE /api/v1/connections/n2-4711 sample-token"));

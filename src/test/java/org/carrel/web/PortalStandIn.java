@@ -185,11 +185,11 @@ final class PortalStandIn implements AutoCloseable {
                 parts.contains("email")
                         ? Map.of("address", "ada@lab.example", "canSend", true, "canReset", true)
                         : samples.me();
-            case "history" -> new HistoryInfo(samples.past(), List.of());
+            case "history" -> new HistoryInfo(samples.past(), List.of(), null);
             case "audit" ->
                 samples.audit(
                         String.valueOf(exchange.getRequestURI().getQuery()).contains("before=mark"));
-            case "apps" -> new Items<>(samples.apps());
+            case "apps", "app-titles" -> new Items<>(samples.apps());
             case "machines" -> new Items<>(List.of(new MachineInfo("desk", "http://localhost/i-0001_ada/")));
             case "branches" -> new Items<>(List.of());
             case "troubles" -> new Items<>(samples.alerts);

@@ -176,6 +176,13 @@ class TableInBrowserTest {
     }
 
     @Test
+    void sorting_includes_the_rows_that_are_still_on_the_server() {
+        page.evaluate("table.set(files(2), { hasMore: true })");
+        Tables.sortBy(page, "Size");
+        assertRows("f8", "f7", "f6");
+    }
+
+    @Test
     void the_last_rows_menu_is_not_clipped_and_ends_with_the_destructive_action() {
         Tables.row(page, "f3").locator("summary").click();
         Locator items = Tables.actions(page, "f3");
