@@ -57,7 +57,7 @@ stage_files() {
     cp "$TARGET/carrel.jar" "$stage/program/"
     cp "$ROOT/carrel" "$ROOT/LICENSE" "$ROOT"/*.md "$stage/"
     cp -R "$ROOT/docs/." "$stage/docs/"
-    cp -R "$ROOT/demo/apps" "$stage/demo/"
+    cp -R "$ROOT/demo/apps" "$ROOT/demo/samples" "$stage/demo/"
     cp -R "$ROOT/examples/." "$stage/examples/"
 }
 

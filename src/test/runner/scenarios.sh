@@ -238,6 +238,12 @@ scenario_rstudio() {
         "numbers=$(size 250000000 1000000)"
 }
 
+# Use the demo's report, API and course on three nodes, without R, and after a second start.
+scenario_demo() {
+    need_packages r-cran-plumber r-cran-rmarkdown python3-werkzeug
+    junit DemoSamplesTest
+}
+
 # Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
 scenario_editors() { with_editors junit EditorContractTest; }
 

@@ -157,7 +157,7 @@ class DemoNodesTest {
 
     /// Returns the first of several consecutive free ports. They are below the ephemeral range that other tests'
     /// connections use.
-    private static int findFreePortRange() {
+    static int findFreePortRange() {
         return findFreePortRange(20_080);
     }
 

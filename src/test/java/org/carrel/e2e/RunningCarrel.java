@@ -106,11 +106,17 @@ public final class RunningCarrel implements AutoCloseable {
         return carrel;
     }
 
+    static RunningCarrel preparedDemoWithSamples(int port, String... extraArguments) throws Exception {
+        RunningCarrel carrel = preparedDemo(port, extraArguments);
+        carrel.arguments.remove("--no-samples");
+        return carrel;
+    }
+
     static RunningCarrel preparedDemo(int port, String... extraArguments) throws Exception {
         Path directory = newDirectory();
         List<String> arguments =
                 new ArrayList<>(List.of("demo", "--port", Integer.toString(port), "--password", PASSWORD));
-        arguments.addAll(List.of("--state", directory.toString(), "--no-install"));
+        arguments.addAll(List.of("--state", directory.toString(), "--no-install", "--no-samples"));
         arguments.addAll(List.of(extraArguments));
         if (!arguments.contains("--nodes")) arguments.addAll(List.of("--nodes", "1"));
         if (!arguments.contains("--rserve-port")) arguments.addAll(List.of("--rserve-port", "0"));

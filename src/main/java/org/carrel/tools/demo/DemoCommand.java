@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.file.UsersFileContent;
 import org.carrel.base.BackgroundTask;
+import org.carrel.base.Threads;
 import org.carrel.base.file.FileModes;
 import org.carrel.base.file.TextFile;
 import org.carrel.base.http.client.ServerAddress;
@@ -80,6 +81,9 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--no-install",
             description = "Do not install any packages. Without R, the demo still offers its built-in app.")
     private boolean noInstall;
+
+    @Option(names = "--no-samples", description = "Do not add the sample report, API and course.")
+    private boolean noSamples;
 
     @Option(
             names = "--state",
@@ -202,7 +206,10 @@ public final class DemoCommand implements Callable<Integer> {
                 startsDemo ? me.others() : List.of(), port, sharedArguments(me, rserve), secret, this::stateOf);
         Configuration configuration = demo.configuration(features.schema(), machine);
         Path uids = PrivilegedStartup.uids(stateOf(DemoNode.STANDALONE));
-        Demo lifecycle = new Demo(demo, me, rserve, hash, from.hasPredecessor(), others, uids, log);
+        Optional<DemoSamples> samples = home.filter(_ -> startsDemo && !noSamples)
+                .map(it -> new DemoSamples(
+                        it.resolve("demo/samples"), SystemPackages.machine(_ -> {}), !noInstall, DemoCommand::print));
+        Demo lifecycle = new Demo(demo, me, rserve, hash, from.hasPredecessor(), others, uids, log, samples);
         return new ServerProcess(features, ahead, demo.settings(), configuration, kinds, lifecycle)
                 .run(takeOverOptions.describeProcess(), from, warmUp);
     }
@@ -216,6 +223,8 @@ public final class DemoCommand implements Callable<Integer> {
         if (port == 0) return usageError("--kill-us requires a fixed port; set one with --port");
         String secret = password == null ? DemoSettings.newPassword() : password;
         List<String> arguments = new ArrayList<>(List.of("demo", "--nodes", "1", "--port", Integer.toString(port)));
+        // Each kill would interrupt the builds of the samples.
+        arguments.add("--no-samples");
         if (noInstall) arguments.add("--no-install");
         if (verbose) arguments.add("--verbose");
         if (rservePort != null) arguments.addAll(List.of("--rserve-port", rservePort.toString()));
@@ -333,7 +342,8 @@ public final class DemoCommand implements Callable<Integer> {
             boolean hotRestart,
             DemoNodes others,
             Path uids,
-            Optional<Path> log)
+            Optional<Path> log,
+            Optional<DemoSamples> samples)
             implements ServerProcess.Lifecycle {
         @Override
         public Path uids(Settings settings) {
@@ -358,6 +368,8 @@ public final class DemoCommand implements Callable<Integer> {
                 return;
             }
             System.out.println(String.join("\n", summary(server)));
+            ServerAddress address = new ServerAddress.Web(false, "localhost", server.port());
+            samples.ifPresent(it -> Threads.start("demo-samples", () -> it.addTo(address, demo.password())));
         }
 
         /// Returns the lines to print when the demo is ready. The address and the accounts matter most to a new
@@ -373,6 +385,9 @@ public final class DemoCommand implements Callable<Integer> {
                 lines.add("  Test failover  kill one of these processes with kill -9 and watch "
                         + server.portalAddress() + "cluster");
             if (demo.rserve().isPresent()) rserve.summaryLines(me.nodeCount()).forEach(line -> lines.add("  " + line));
+            if (samples.isPresent())
+                lines.add(
+                        "  Samples        ben is publishing a report and an API, and handing out an assignment to ada");
             lines.add("  Add an app     copy a directory that contains an app.R into "
                     + demo.settings().storage().appsDirectory());
             lines.add("");

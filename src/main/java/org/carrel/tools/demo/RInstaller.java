@@ -1,7 +1,9 @@
 package org.carrel.tools.demo;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.carrel.server.host.SystemPackages;
 
 /// Checks that R and Shiny are installed for the demo, and installs them if permitted. A failure does not stop the
@@ -9,6 +11,11 @@ import org.carrel.server.host.SystemPackages;
 /// @param output receives progress messages for the user, one line at a time
 public record RInstaller(SystemPackages.Tools tools, Consumer<String> output) {
     static final String MANUAL_INSTALL_COMMAND = "apt-get install --no-install-recommends r-base-core r-cran-shiny";
+
+    /// Plumber runs the sample API.
+    private static final List<String> PACKAGES = Stream.concat(
+                    SystemPackages.SHINY.stream(), Stream.of("r-cran-plumber"))
+            .toList();
 
     public sealed interface Outcome {
         record Present() implements Outcome {}
@@ -29,8 +36,8 @@ public record RInstaller(SystemPackages.Tools tools, Consumer<String> output) {
         if (!tools.has("apt-get"))
             return missing(missing + ", and automatic installation works only on Debian and Ubuntu");
         if (!tools.isRoot()) return missing(missing + ", and only root can install it");
-        output.accept(missing + "; installing " + String.join(" and ", SystemPackages.SHINY)
-                + " with apt-get for the demo's Shiny apps (use --no-install to skip this)");
+        output.accept(missing + "; installing " + String.join(", ", PACKAGES)
+                + " with apt-get for the demo's apps (use --no-install to skip this)");
         try {
             return install(missing);
         } catch (IOException broken) {
@@ -39,7 +46,7 @@ public record RInstaller(SystemPackages.Tools tools, Consumer<String> output) {
     }
 
     private Outcome install(String missing) throws IOException, InterruptedException {
-        int status = new SystemPackages(tools, output).install(SystemPackages.SHINY);
+        int status = new SystemPackages(tools, output).install(PACKAGES);
         if (status != 0) return missing(missing + ", and apt-get install failed with exit status " + status);
         if (!tools.has("Rscript") || !tools.hasShiny()) return missing(missing + ", although apt-get reported success");
         output.accept("R and Shiny are installed");

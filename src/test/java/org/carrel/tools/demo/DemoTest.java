@@ -159,7 +159,8 @@ class DemoTest {
         FakeTools tools = new FakeTools(true, false, "apt-get");
         assertThat(tools.ensure(true)).isEqualTo(new Outcome.Installed());
         assertThat(tools.messages.getFirst())
-                .startsWith("R is not installed; installing r-base-core and r-cran-shiny with apt-get for the demo");
+                .startsWith(
+                        "R is not installed; installing r-base-core, r-cran-shiny, r-cran-plumber with apt-get for the demo");
         assertThat(tools.commands.getLast())
                 .contains("install", "--no-install-recommends", "r-base-core", "r-cran-shiny");
     }
