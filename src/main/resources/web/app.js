@@ -1,7 +1,8 @@
 // The page on which managers see an app that is defined in the settings.
-import { facts, stillIn } from "./api.js";
+import { facts, get, stillIn } from "./api.js";
 import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, toast } from "./frame.js";
+import { said } from "./said.js";
 import { follow } from "./stream.js";
 import { appUse, linkField } from "./appactivity.js";
 import { t } from "./words.js";
@@ -13,10 +14,12 @@ const online = connection(main);
 nameTab(appTitle);
 
 const use = appUse();
+const state = h("p", { id: "state", role: "status" });
 const outdated = h("section", { "aria-labelledby": "outdated", hidden: true });
 main.append(
   h("div.row.between", {}, h("h1", {}, appTitle), h("div.row", { id: "actions" })),
   description && h("p.soft", {}, description),
+  state,
   use.summary,
   linkField(startUrl),
   outdated,
@@ -29,7 +32,14 @@ load();
 setInterval(() => document.hidden || load(), LOOK_EVERY_MS);
 
 function load() {
+  // A manager may not be allowed to start the app.
+  get(`/apps/${app}`, 404).then(showState, () => fill(state));
   use.load(app, showChangedOriginals).catch((trouble) => toast(trouble.message, "bad"));
+}
+
+/** @param {Record<string, any>} info a REST resource */
+function showState({ available, obstacle, obstacleMessage = obstacle }) {
+  fill(state, available ? h("span.chip.ready", {}, t("app.available")) : [h("span.chip.lost", {}, t("home.obstacle")), " ", said(obstacleMessage, appTitle)]);
 }
 
 /** @param {string[]} paths */

@@ -445,7 +445,7 @@
 
   function workspace() {
     if (!state.workspace) return "";
-    const size = `${(Math.ceil((state.workspace.bytes / 2 ** 20) * 10) / 10).toLocaleString(host.lang || "en")} MiB`;
+    const size = `${(Math.ceil((state.workspace.bytes / 2 ** 20) * 10) / 10).toLocaleString(host.lang || "en")} Mi${words["unit.byte"]}`;
     return t(`workspace.${state.workspace.state}`, { size });
   }
 

@@ -8,6 +8,7 @@ import { sessionRow } from "./sessionrow.js";
 import { follow } from "./stream.js";
 import { duration, n, t } from "./words.js";
 
+const EDITORS = ["jupyter", "rstudio", "vscode"];
 const ENDED_SHOWN = 3;
 const LOOK_EVERY_MS = 30000;
 const PATIENCE_MS = 700;
@@ -16,7 +17,7 @@ const main = frame({ me });
 const online = connection(main);
 nameTab(t("home.title"));
 
-const mine = h("section", { "aria-labelledby": "mine", class: "mine", "aria-busy": "true" });
+export const mine = h("section", { "aria-labelledby": "mine", class: "mine", "aria-busy": "true" });
 const search = h("input", {
   type: "search",
   id: "search",
@@ -27,9 +28,9 @@ const search = h("input", {
   "aria-describedby": "search-hint",
   oninput: () => {
     groups?.all();
+    library?.search(search.value);
     showApps();
   },
-  onkeydown: onSearchKey,
 });
 const cards = h("div.catalogue");
 const none = h("p.empty", { hidden: true });
@@ -49,6 +50,10 @@ const offers = h(
 main.append(mine, offers, rest);
 
 let apps = new Map();
+/** The apps that are not in the library. */
+let tiles = [];
+/** library.js, once the user has published content to open. */
+let library;
 let sessions = new Map();
 /** apps of which I have a rented machine */
 let machines = new Set();
@@ -59,6 +64,8 @@ let loaded = false;
 let past = [];
 /** said.js; null while it is fetched */
 let reasons;
+
+const shortcuts = import("./searchkeys.js").then(({ addShortcuts }) => addShortcuts(search), () => {});
 
 follow("/api/v1/events", {
   open: () => {
@@ -81,24 +88,18 @@ follow("/api/v1/events", {
 load();
 setInterval(() => document.hidden || load(), LOOK_EVERY_MS); // apps come and go without a word
 document.addEventListener("visibilitychange", () => document.hidden || load());
-document.addEventListener("keydown", (event) => {
-  const typing = event.target.closest?.("input, textarea, select, dialog");
-  if (event.key !== "/" || typing || event.ctrlKey || event.metaKey || event.altKey) return;
-  event.preventDefault();
-  search.focus();
-  search.select();
-});
 
 async function load() {
   try {
-    const [offered, present] = await Promise.all([list("/apps"), list("/sessions"), soon(loadPast())]);
+    const [offered, present] = await Promise.all([list("/apps"), list("/sessions"), soon(loadPast()), shortcuts]);
     if (!groups && offered.some((app) => app.category)) {
       const { categories } = await import("./categories.js");
-      groups ??= categories(cards, appCard, () => {
-        search.value = "";
-        showApps();
-      });
+      groups ??= categories(cards, appCard, clearSearch);
     }
+    const published = offered.filter((app) => app.content);
+    if (published.length > 0) library ??= await import("./library.js");
+    library?.show(published, offers);
+    tiles = editorsFirst(offered.filter((app) => !app.content));
     loaded = true;
     apps = new Map(offered.map((app) => [app.id, app]));
     sessions = new Map(present.filter(({ owner }) => owner === me.user).map((each) => [each.id, each]));
@@ -107,6 +108,12 @@ async function load() {
   } catch (trouble) {
     if (trouble.status !== 401) toast(trouble.message, "bad");
   }
+}
+
+/** An editor without a category would otherwise come last. */
+function editorsFirst(all) {
+  const leads = (app) => EDITORS.includes(app.kind) && !app.category;
+  return [...all.filter(leads).map((app) => ({ ...app, category: t("home.editors") })), ...all.filter((app) => !leads(app))];
 }
 
 /** All machines are asked: one that hangs holds up nobody's sessions and apps. */
@@ -154,7 +161,7 @@ function show() {
   if (!loaded) return;
   showMine();
   showApps();
-  offers.hidden = false;
+  offers.hidden = tiles.length === 0 && apps.size > 0;
 }
 
 function showMine() {
@@ -170,7 +177,6 @@ function showMine() {
       {},
       h("h1", { id: "mine" }, t("home.mine")),
       open > 0 && h("p.soft", {}, n("home.running", open)),
-      facts().courseRequest && h("a", { href: "/courses" }, t("home.course-request")),
     ),
     live.length === 0 && ended.length === 0 && h("p.empty", { key: "empty" }, t("home.none")),
     live.length > 0 && h("ul.sheet.sessions", { key: "live" }, ...live.map((session) => sessionRow(session, apps, said))),
@@ -201,9 +207,9 @@ function announce(before, session) {
 /** Whose title has the words comes before whose description has them. */
 function matching() {
   const wanted = search.value.trim().toLocaleLowerCase().split(/\s+/);
-  const order = [...apps.values()].map((app) => app.category);
+  const order = tiles.map((app) => app.category);
   const inTitle = (app) => wanted.every((word) => app.title.toLocaleLowerCase().includes(word));
-  return [...apps.values()]
+  return tiles
     .filter((app) => {
       const words = `${app.title} ${app.description} ${app.category ?? ""} ${app.kind} ${app.id}`.toLocaleLowerCase();
       return wanted.every((word) => words.includes(word));
@@ -214,21 +220,17 @@ function matching() {
 function showApps() {
   const found = matching();
   const text = search.value.trim();
-  if (groups) groups.show([...apps.values()], found);
+  if (groups) groups.show(tiles, found);
   else fill(cards, h("ul.cards", {}, ...found.map((app) => appCard(app, "h3"))));
-  none.hidden = found.length > 0;
+  none.hidden = found.length > 0 || !!library?.hasMatch();
   none.textContent = text ? t("home.no-match", { text }) : t("home.no-apps");
-  if (text) say(n("home.found", found.length));
+  if (text && (found.length > 0 || !none.hidden)) say(n("home.found", found.length));
 }
 
-function onSearchKey(event) {
-  if (event.key === "Escape" && search.value) {
-    event.preventDefault();
-    search.value = "";
-    showApps();
-  }
-  if (event.key === "ArrowDown") cards.querySelector("a.button")?.focus();
-  if (event.key === "Enter" && search.value.trim()) cards.querySelector("a.button")?.click();
+function clearSearch() {
+  search.value = "";
+  library?.search("");
+  showApps();
 }
 
 /** @param title the element for its title, below those of categories */
@@ -236,14 +238,13 @@ function appCard(app, title) {
   const running =
     machines.has(app.id) ||
     [...sessions.values()].some((each) => isLive(each) && !isSilent(each) && each.app === app.id && each.name === "default");
-  const verb = t(app.documentId ? "session.open" : running ? "home.return" : "home.start");
+  const verb = t(running ? "home.return" : "home.start");
   const heading = `app-${app.id}`;
   return h(
     app.available ? "li.sheet.app" : "li.sheet.app.shut",
     { key: app.id, "aria-labelledby": heading },
     h("div.app-top", {}, tile(app.title, app.logoUrl), h("div", {}, h(title, { id: heading }, app.title), usual(app))),
     h("p.app-text", {}, app.description, app.adminsEnter && ` ${t("home.admins")}`),
-    app.runFailedAt && h("p.obstacle", {}, t("home.run-failed")),
     !app.available && h("p.obstacle", {}, h("strong", {}, t("home.obstacle")), " ", ...(sentences()?.obstacle(app.obstacleMessage ?? app.obstacle, app.title) ?? [])),
     app.available &&
       h(
@@ -252,7 +253,7 @@ function appCard(app, title) {
         h(running ? "a.button.plain" : "a.button.primary", { href: app.startUrl, onclick: !running && app.choices && ((event) => form(event, "first", app)), "aria-label": `${verb}: ${app.title}` }, verb),
         running &&
           (isMachine(app) ? quiet("home.give-back", app, () => giveBack(app)) : quiet("home.another", app, (event) => form(event, "another", app))),
-        app.managed && !app.documentId && !me.admin && h("a.button.quiet", { href: `/apps/${app.id}` }, t("home.managed")),
+        app.managed && !me.admin && h("a.button.quiet", { href: `/apps/${app.id}` }, t("home.managed")),
       ),
   );
 }

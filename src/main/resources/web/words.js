@@ -92,14 +92,14 @@ export function duration(ms) {
 
 /** Binary units, as `memory: 2G` in the configuration means them. */
 export function bytes(count) {
-  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const units = ["", "Ki", "Mi", "Gi", "Ti"];
   let size = count;
   let unit = 0;
   while (size >= 1024 && unit < units.length - 1) {
     size /= 1024;
     unit++;
   }
-  return `${(size < 10 && unit > 0 ? fine : plain).format(size)} ${units[unit]}`;
+  return `${(size < 10 && unit > 0 ? fine : plain).format(size)} ${units[unit]}${t("unit.byte")}`;
 }
 
 export function percent(value) {

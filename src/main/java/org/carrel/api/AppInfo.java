@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///     endpoints accept this ID
 /// @param runFailedAt when the last run of a report's live version failed; absent unless that run failed
 /// @param jobs true if the app runs jobs
+/// @param content the type, owners and date of a published item; absent for other apps
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AppInfo(
         String id,
@@ -40,4 +41,9 @@ public record AppInfo(
         @Nullable Message obstacleMessage,
         @Nullable String documentId,
         @Nullable Instant runFailedAt,
-        @Nullable Boolean jobs) {}
+        @Nullable Boolean jobs,
+        @Nullable ContentInfo content) {
+    /// @param type `app`, `api`, `report`, `script`, `page` or `pin`
+    /// @param updated when the current version was uploaded, or when it last produced an output
+    public record ContentInfo(String type, List<String> owners, Instant updated) {}
+}

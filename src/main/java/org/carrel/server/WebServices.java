@@ -135,8 +135,7 @@ public final class WebServices {
         mounts.add(new PortalPages.Mount(OpsHandler::handles, opsHandler()));
         CourseAccess courses = node.extensions.find(CourseAccess.class).orElse(CourseAccess.NONE);
         Runnable expectStart = node.apps.processLauncher::expectStart;
-        addPages(new UserPages(responses, links, node.apps.catalog(), passwords, publishers(), courses, expectStart)
-                .routes());
+        addPages(new UserPages(responses, links, node.apps.catalog(), passwords, publishers(), expectStart).routes());
         SessionLookup lookup = new SessionLookup(
                 cluster.views, history, node.apps.catalog(), node.users.statuses, courses, documents());
         SessionActions actions =

@@ -1,20 +1,32 @@
 // Lists the published apps that the user manages, and explains how to publish another.
 import { facts, list } from "./api.js";
-import { fill, h } from "./dom.js";
+import { contentTable } from "./contenttable.js";
+import { h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
 import { audienceOf } from "./publishedlabels.js";
-import { ago, t } from "./words.js";
+import { stateChip, stateName } from "./publishedstate.js";
+import { t } from "./words.js";
 
 /** @typedef {Record<string, any>} Summary a REST resource */
 
-const COLUMNS = ["app", "live", "audience", "owners", "changed"];
 const { me, mayPublish } = facts();
 const main = frame({ me });
 nameTab(t("published.title"));
 
-const shown = h("section", { "aria-labelledby": "title" });
+const table = contentTable({
+  label: t("published.title"),
+  dateLabel: t("published.column.changed"),
+  titleCell: ({ guid, title }) => h("a", { href: `/published/${guid}` }, title),
+  columns: [
+    { id: "state", label: t("published.column.state"), wide: true, value: stateName, cell: (app) => [stateChip(app), " ", app.live && h("span.soft", {}, t("version.number", { number: app.live }))] },
+    { id: "audience", label: t("published.column.audience"), value: (app) => audienceOf(app.permissions), cell: (app) => [audienceOf(app.permissions), app.heldBack && h("p.warning", {}, t("trust.waits"))] },
+  ],
+  actions: (app) => [app.live && { label: t("session.open"), href: app.url }],
+  empty: t("published.none"),
+});
+const shown = h("section", { "aria-labelledby": "title" }, table.element);
 main.append(h("div.row.between", {}, h("h1", { id: "title" }, t("published.title")), mayPublish && h("button.primary", { type: "button", onclick: () => upload().catch(say) }, t("upload.app"))), shown);
-await load().catch(say);
+await load().catch((error) => table.fail(error.message));
 main.append(mayPublish ? clients() : h("p.soft", {}, t("published.may-not")));
 // The user may have published from another program meanwhile.
 document.addEventListener("visibilitychange", () => document.hidden || load().catch(say));
@@ -22,23 +34,8 @@ document.addEventListener("visibilitychange", () => document.hidden || load().ca
 async function load() {
   /** @type {Summary[]} */
   const apps = await list("/published");
-  apps.sort((a, b) => Date.parse(b.changed) - Date.parse(a.changed));
-  const head = h("tr", {}, COLUMNS.map((column) => h("th", { scope: "col" }, t(`published.column.${column}`))));
-  fill(shown, apps.length > 0 ? h("div.table-box", {}, h("table", { "aria-labelledby": "title" }, h("thead", {}, head), h("tbody", {}, apps.map(row)))) : h("p.empty", {}, t("published.none")));
-}
-
-/** @param {Summary} app */
-function row({ guid, title, live, building, permissions, heldBack, changed, runFailedAt }) {
-  const cell = (/** @type {string} */ column, /** @type {any[]} */ ...matter) => h("td", { "data-label": t(`published.column.${column}`) }, matter);
-  return h(
-    "tr",
-    { key: guid },
-    h("th.c-owner", { scope: "row" }, h("a", { href: `/published/${guid}` }, title)),
-    cell("live", live ? t("version.number", { number: live }) : "–", building && [" ", h("span.chip.starting", {}, t("version.state.building"))], runFailedAt && [" ", h("span.chip.lost", {}, t("home.run-failed"))]),
-    cell("audience", audienceOf(permissions), heldBack && h("p.warning", {}, t("trust.waits"))),
-    cell("owners", permissions.owners.join(", ")),
-    cell("changed", ago(changed)),
-  );
+  table.set(apps.map((app) => ({ ...app, id: app.guid, owners: app.permissions.owners, updated: app.changed })));
+  table.refresh();
 }
 
 function clients() {

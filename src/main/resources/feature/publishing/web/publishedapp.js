@@ -3,23 +3,26 @@ import { facts, get, Trouble } from "./api.js";
 import { buildLog } from "./buildlog.js";
 import { fill, h } from "./dom.js";
 import { connection, frame, nameTab, toast } from "./frame.js";
-import { audienceOf, isDocument } from "./publishedlabels.js";
+import { isDocument } from "./publishedlabels.js";
 import { renderSections, sectionsAt } from "./publishedsections.js";
 import { isSilent, previewOf, tile } from "./session.js";
 import { appUse, linkField } from "./appactivity.js";
 import { buildsOf, versionTable } from "./versions.js";
-import { n, t } from "./words.js";
+import { n, now, t } from "./words.js";
 
 /** @typedef {Record<string, any>} App a REST resource */
 
 const LOOK_EVERY_MS = 10000;
-const { me, guid, pathMode, mayPublish } = facts();
+/** The log of an older build that succeeded is shown only on request. */
+const RECENT_BUILD_MS = 600000;
+const { me, guid, mayPublish } = facts();
 const RESOURCE = `/published/${guid}`;
 const main = frame({ me });
 const online = connection(main);
 
 const head = h("div.stack");
-const [versions, audience, end] = ["versions", "audience", "end"].map((id) => h("section.stack", { "aria-labelledby": id }));
+const link = h("div");
+const [versions, end] = ["versions", "end"].map((id) => h("section.stack", { "aria-labelledby": id }));
 const build = buildLog({ path: ({ id }) => `${RESOURCE}/deployments/${id}`, title: ({ version }) => t("build.title", { number: version }), field: "deployment" }, look);
 const use = appUse((session) => mayPublish && { label: t("session.stop"), danger: true, run: () => act(async () => (await forms()).stopSessions(guid, [session])) });
 const used = h("div.use", { hidden: true }, sectionsAt("use"), use.parts);
@@ -28,7 +31,7 @@ let newestLook = Promise.resolve();
 let newestBuild = "";
 
 await look();
-main.append(head, versions, build.section, ...sectionsAt("content"), h("div.pair", {}, audience, sectionsAt("settings")), used, end);
+main.append(h("div.stack", {}, head, sectionsAt("state"), link), ...sectionsAt("content"), versions, build.section, h("div.pair", {}, sectionsAt("settings")), used, end);
 setInterval(() => document.hidden || look(), LOOK_EVERY_MS);
 document.addEventListener("visibilitychange", () => document.hidden || look());
 
@@ -43,10 +46,11 @@ async function load(turn) {
   try {
     const app = await get(RESOURCE, 404);
     app.sessions = app.offered ? await use.load(app.app) : [];
+    app.useSummary = use.summary.textContent;
     app.kind = (app.versions.find((/** @type {App} */ it) => it.live) ?? app.versions[0])?.kind ?? "";
     // A user who can change the app's code or secrets can also read its existing secrets.
     const isOwner = app.permissions.owners.includes(me.user);
-    const showSections = await renderSections(app, (id) => ({ path: RESOURCE, isOwner, heading: (key, action) => heading(id, key, action), button, asSelf, refresh: look }));
+    const showSections = await renderSections(app, (id) => ({ path: RESOURCE, isOwner, heading: (key, action) => heading(id, key, action), button, asSelf, showBuild, refresh: look }));
     if (turn === looks) {
       show(app, isOwner);
       showSections();
@@ -104,7 +108,7 @@ function show(app, isOwner) {
   nameTab(app.title);
   fill(head, headOf(app));
   fill(versions, versionsOf(app, isOwner));
-  fill(audience, audienceSection(app));
+  fill(link, !!(app.offered && app.live) && h("div", { key: app.url }, linkField(location.origin + app.url)));
   fill(end, heading("end", "published.end"), h("p.soft", {}, t("published.end-what")), h("div.row", {}, button("button.danger", "published.delete", async () => (await forms()).deleteApp(app))));
   end.hidden = !mayPublish;
   used.hidden = !app.offered;
@@ -112,7 +116,7 @@ function show(app, isOwner) {
   const [newest] = buildsOf(app);
   if (!newest || newest.id === newestBuild) return;
   newestBuild = newest.id;
-  build.show(newest);
+  if (!build.section.hidden || newest.state !== "succeeded" || now() - Date.parse(newest.at) < RECENT_BUILD_MS) build.show(newest);
 }
 
 /** @param {App} app */
@@ -122,12 +126,15 @@ function headOf(app) {
   return [
     h("div.row.between", {}, h("div.row", {}, app.pictureUrl && tile(app.title, app.pictureUrl), h("h1", {}, app.title)), h("div.row", {}, rename, isOpen && h("a.button.plain", { href: app.url, target: "_blank" }, t("session.open")))),
     app.description && h("p.soft", { key: "description" }, app.description),
-    app.runFailedAt && h("a.sheet.attention.warning", { key: "failed", href: "#schedule" }, t("schedule.failed")),
-    h("p.summary", {}, app.live ? t("published.live", { number: app.live }) : t("published.not-live"), " ", app.offered && !/(api|static|script)$/.test(app.kind) && use.summary.textContent),
     app.live && !app.offered && h("p.sheet.attention", { key: "taken" }, t("published.taken", app)),
     !mayPublish && h("p.sheet.attention", { key: "may-not" }, t("published.may-not")),
-    isOpen && h("div", { key: app.url }, linkField(location.origin + app.url)),
   ];
+}
+
+/** @param {App} deployment */
+function showBuild(deployment) {
+  build.show(deployment);
+  build.focus();
 }
 
 /**
@@ -139,25 +146,9 @@ function versionsOf(app, isOwner) {
   /** @type {import("./versions.js").Acts} */
   const acts = {
     deploy: mayPublish ? (number, preview) => act(async () => (await forms()).deploy(guid, number, preview)) : undefined,
-    showBuild(deployment) {
-      build.show(deployment);
-      build.focus();
-    },
+    showBuild,
   };
   const outdated = app.sessions.filter((/** @type {App} */ it) => app.live && it.version && it.version !== app.live && it.state !== "draining" && !previewOf(it) && !isSilent(it));
   const warning = outdated.length > 0 && h("div.row", { key: "outdated" }, h("p.warning", {}, n("version.outdated", outdated.length)), button("button.plain", "version.stop-outdated", async () => (await forms()).stopSessions(guid, outdated)));
   return [heading("versions", "version.title", isOwner && button("button.primary", "upload.version", upload)), versionTable(app, acts), warning, h("p.hint", {}, !isDocument(app) && `${t("version.sessions")} `, t("version.hint"))];
-}
-
-/** @param {App} app */
-function audienceSection(app) {
-  const fact = (/** @type {string} */ key, /** @type {string} */ value) => [h("dt.soft", {}, t(key)), h("dd", {}, value)];
-  const trust = () => button("button.plain", app.trusted ? "trust.withdraw" : "trust.give", async () => (await forms()).setTrust(app));
-  return [
-    heading("audience", "audience.title", button("button.plain", "audience.change", async () => (await forms()).audienceForm(app), t("audience.title"))),
-    h("dl", {}, fact("published.column.audience", audienceOf(app.permissions)), fact("audience.owners", app.permissions.owners.join(", "))),
-    app.heldBack && h("p.warning", { key: "held" }, t("trust.held-back")),
-    app.trusted && h("p.soft", { key: "trusted" }, t("trust.given")),
-    me.admin && h("div.stack", { key: "trust" }, !app.trusted && h("p.hint", {}, t(pathMode ? "trust.what" : "trust.what-by-address")), h("div.row", { key: "act" }, trust())),
-  ];
 }

@@ -3,7 +3,7 @@
 import { fill, h } from "./dom.js";
 import { isApi, isDocument } from "./publishedlabels.js";
 
-/** @typedef {Record<string, any>} App a REST resource, with `kind` and its running `sessions` */
+/** @typedef {Record<string, any>} App a REST resource, with `kind`, `useSummary` and its running `sessions` */
 /**
  * @typedef {object} Page
  * @property {string} path of the app in the REST API
@@ -11,18 +11,21 @@ import { isApi, isDocument } from "./publishedlabels.js";
  * @property {(key: string, action?: any) => Node} heading the section's heading, with an optional button
  * @property {(tag: string, key: string, work: () => Promise<unknown>, subject?: string) => Node | false} button shows errors, and refreshes the page after its work
  * @property {(work: () => Promise<unknown>) => Promise<unknown>} asSelf runs a change that requires re-authentication
+ * @property {(deployment: App) => void} showBuild
  * @property {() => Promise<void>} refresh
  */
 /**
  * @typedef {object} Section
  * @property {string} id of the heading
- * @property {"content" | "settings" | "use"} place below the versions, in the grid of settings, or above the sessions
+ * @property {"state" | "content" | "settings" | "use"} place below the title, above the versions, in the grid of settings, or above the sessions
  * @property {(app: App) => unknown} [when] whether the section applies to the app
  * @property {() => Promise<{ render: (app: App, page: Page) => any }>} load
  */
 
 /** @type {Section[]} */
 const SECTIONS = [
+  { id: "state", place: "state", load: () => import("./publishedstate.js") },
+  { id: "audience", place: "settings", load: () => import("./publishedaudience.js") },
   { id: "address", place: "settings", when: (app) => app.live, load: () => import("./publishedaddress.js") },
   { id: "secrets", place: "settings", load: () => import("./publishedsecrets.js") },
   { id: "memory", place: "settings", when: (app) => !isDocument(app), load: () => import("./publishedmemory.js") },

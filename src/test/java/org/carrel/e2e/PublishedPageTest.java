@@ -141,6 +141,7 @@ class PublishedPageTest {
         ada.getByLabel("Upload as a preview").press("Space");
         submit();
         assertThat(ada.locator(".build .chip")).hasText("Failed");
+        assertThat(ada.locator("#state .chip")).hasText("Last build failed");
         assertThat(ada.locator(".build .log")).containsText("boom");
         assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
     }
@@ -213,6 +214,7 @@ class PublishedPageTest {
         assertThat(ben.getByText("Published apps")).hasCount(0);
         console.expectFailure(404, ada.url());
         assertThat(ben.navigate(ada.url()).status()).isEqualTo(404);
+        assertThat(ben.locator("main")).containsText("ask them for access");
         String preview = carrel.portal() + "/app/q3-b-1/version-2";
         console.expectFailure(503, preview);
         ben.navigate(preview);

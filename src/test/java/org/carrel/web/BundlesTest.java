@@ -111,6 +111,15 @@ class BundlesTest {
     }
 
     @Test
+    void french_has_its_own_units_and_one_word_for_uploading() {
+        bundle("fr").forEach((key, message) -> {
+            assertThat(message).as(key).doesNotContainPattern("\\b[KMGT]i?B\\b");
+            if (english.get(key).matches("(?i)(?!.*\\bsend).*upload.*"))
+                assertThat(message).as(key).doesNotContainPattern("(?i)\\benvo[iy]");
+        });
+    }
+
+    @Test
     void every_key_that_a_script_uses_exists() {
         Set<String> sections =
                 english.keySet().stream().map(BundlesTest::section).collect(Collectors.toSet());

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.carrel.api.AppInfo;
 import org.carrel.api.ProgressInfo;
 import org.carrel.api.QueueInfo;
 import org.carrel.base.json.Json;
@@ -346,6 +347,96 @@ class PagesInBrowserTest {
         assertThat(portal.unsafeCalls).containsExactly("DELETE /api/v1/machines/desk sample-token");
         assertThat(page.getByLabel("Start: RStudio")).isVisible();
         assertThat(page.getByLabel("Start another…: RStudio")).hasCount(0);
+    }
+
+    @Test
+    void editors_lead_the_home_page_and_a_thousand_published_items_are_in_the_library() {
+        List<Object> apps = new ArrayList<>(portal.samples.apps());
+        for (int i = 1; i <= 1000; i++) {
+            var content = new AppInfo.ContentInfo(
+                    i % 10 == 0 ? "api" : "report", List.of(i == 7 ? "zoe" : "ben"), Instant.EPOCH.plusSeconds(i));
+            apps.add(Map.of(
+                    "id",
+                    "item" + i,
+                    "title",
+                    "Item " + i,
+                    "startUrl",
+                    "/app/faithful",
+                    "available",
+                    true,
+                    "content",
+                    content));
+        }
+        apps.add(Map.of("id", "code", "kind", "vscode", "title", "VS Code", "available", true));
+        serveList("apps", apps);
+        page.navigate(portal.url("/"));
+        assertThat(page.locator(".app h4").first()).hasText("VS Code");
+        assertThat(page.locator(".app")).hasCount(7);
+        assertThat(page.locator("#library th a").first()).hasText("Item 1000");
+        page.locator("#library select").selectOption("api");
+        assertThat(page.locator("#library")).containsText("100 items");
+        page.locator("#library select").selectOption("");
+        page.locator("#search").fill("zoe report");
+        assertThat(page.locator("#library th a")).hasText(new String[] {"Item 7"});
+        page.keyboard().press("Enter");
+        assertThat(page.locator("h1")).hasText("Starting Old Faithful");
+    }
+
+    @Test
+    void a_student_sees_the_next_deadline_and_feedback_and_is_asked_only_for_what_is_missing() throws IOException {
+        Instant now = Instant.now();
+        serveList(
+                "course-memberships",
+                List.of(
+                        Map.of("id", "c", "role", "student", "accepted", true, "unconfirmedAddress", "ada@uni.example"),
+                        Map.of("id", "d", "role", "student", "accepted", false, "title", "Algebra")));
+        serveList(
+                "deadlines",
+                List.of(
+                        assignment("Week 1", Map.of("feedbackAt", now, "feedbackUrl", "/files")),
+                        assignment("Week 2", Map.of("deadline", now.plusSeconds(7200), "extended", true)),
+                        assignment("Week 3", Map.of("deadline", now.plusSeconds(720_000)))));
+        page.navigate(portal.url("/"));
+        assertThat(page.locator("#deadlines > ul > li"))
+                .containsText(new String[] {"(in 2 hours)Extended for you", "Read feedback", "AlgebraYou are invited"});
+        assertThat(page.getByLabel("Open in RStudio: Week 2")).hasAttribute("href", "/app/r?carrel-folder=w");
+        assertThat(page.getByText("1 more assignment")).isVisible();
+        assertThat(page.getByText("Confirm your email address")).isVisible();
+        assertThat(Chromium.accessibilityViolations(page.mainFrame())).isEmpty();
+    }
+
+    private static Map<String, Object> assignment(String name, Map<String, Object> fields) {
+        Map<String, Object> all = new HashMap<>(fields);
+        all.putAll(Map.of("course", "c", "courseTitle", "Statistics", "assignment", name, "name", name));
+        all.putAll(Map.of("appTitle", "RStudio", "url", "/app/r?carrel-folder=w"));
+        return all;
+    }
+
+    private void serveList(String resource, List<?> items) {
+        String body = Json.tree(Map.of("items", items)).toString();
+        page.route(
+                "**/api/v1/" + resource,
+                route -> route.fulfill(new Route.FulfillOptions()
+                        .setContentType("application/json")
+                        .setBody(body)));
+    }
+
+    @Test
+    void a_french_phone_has_french_units_and_a_header_of_two_rows() {
+        portal.language = "fr";
+        page.addInitScript("localStorage.setItem('carrel.language', 'fr')");
+        page.setViewportSize(390, 800);
+        open("/");
+        page.locator(".brand span").evaluate("name => name.textContent = 'Laboratoire de statistique'");
+        assertThat(page.locator(".language")).isVisible();
+        assertThat(page.locator(".head").boundingBox().height).isLessThan(110);
+        assertThat(page.evaluate("""
+                async () => {
+                  const { loadTemplates, translate } = await import("/web/translate.js");
+                  await loadTemplates("fr", []);
+                  const fromServer = translate({ full: "{size}" }, { key: "full", values: { size: "1.5 GiB" } });
+                  return [fromServer, (await import("/web/words.js")).bytes(2 ** 21)];
+                }""")).isEqualTo(List.of("1,5 Gio", "2 Mio"));
     }
 
     @Test

@@ -100,6 +100,7 @@ final class PortalSampleData {
                         null,
                         null,
                         null,
+                        null,
                         null));
     }
 
@@ -121,6 +122,7 @@ final class PortalSampleData {
                 null,
                 typicalStartMs,
                 category,
+                null,
                 null,
                 null,
                 null,

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Listing;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SessionVersion;
@@ -106,6 +107,11 @@ public interface AppCatalog {
 
     /// Returns the user's quota group, if any. The user's sessions count toward that group's shared limit.
     default Optional<String> quotaGroup(Owner user) {
+        return Optional.empty();
+    }
+
+    /// Returns empty unless the app is published.
+    default Optional<Listing> listing(AppId id) {
         return Optional.empty();
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Listing;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.quota.Allowance;
 import org.carrel.domain.user.Owner;
@@ -55,6 +56,11 @@ public abstract class ForwardingAppCatalog implements AppCatalog {
     @Override
     public Optional<Logo> logo(AppId id) {
         return delegate.logo(id);
+    }
+
+    @Override
+    public Optional<Listing> listing(AppId id) {
+        return delegate.listing(id);
     }
 
     @Override

@@ -89,8 +89,7 @@ public interface PageFacts {
             @Nullable String zone) implements PageFacts {}
 
     /// The data for `home.html`, which shows the app catalog and the user's sessions.
-    /// @param courseRequest whether the courses page has a question for the user
-    record HomeFacts(String title, Me me, boolean courseRequest) implements PageFacts {
+    record HomeFacts(String title, Me me) implements PageFacts {
         @Override
         public String page() {
             return "home";

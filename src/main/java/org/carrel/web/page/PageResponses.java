@@ -19,6 +19,12 @@ import org.carrel.web.rest.ProblemResponses;
 
 /// Builds common responses, such as error pages. Both the core pages and the features' pages use them.
 public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
+    /// The text is the same whether or not the page exists, so it reveals nothing.
+    static final Message NOT_FOUND = Message.of(
+            "page.not-found",
+            "This page does not exist, or you do not have access to it."
+                    + " If somebody sent you the link, ask them for access.");
+
     public Answer page(Request request, PageFacts facts) {
         return writer.page(request, 200, facts);
     }
@@ -100,12 +106,7 @@ public record PageResponses(PageWriter writer, Csrf csrf, UserStatuses users) {
     }
 
     public Answer.Whole notFound(Request request) {
-        return refusal(
-                request,
-                404,
-                "not-found",
-                "Page not found",
-                Message.of("page.not-found", "This page or session does not exist, or it belongs to another user."));
+        return refusal(request, 404, "not-found", "Page not found", NOT_FOUND);
     }
 
     Answer.Whole onlyForAdministrators(Request request) {

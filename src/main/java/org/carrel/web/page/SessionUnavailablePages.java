@@ -188,13 +188,7 @@ record SessionUnavailablePages(
                 request, destination.id(), portalOrigin(request, destination), staticBasePath(destination));
         return past.isPresent()
                 ? past.get()
-                : error(
-                        request,
-                        destination,
-                        404,
-                        "not-found",
-                        "Page not found",
-                        Message.of("session.not-yours", "This session does not exist, or it belongs to another user."));
+                : error(request, destination, 404, "not-found", "Page not found", PageResponses.NOT_FOUND);
     }
 
     private Answer notResponding(Request request, Destination.InSession destination, boolean busy, String detail) {

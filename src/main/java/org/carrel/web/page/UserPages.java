@@ -25,7 +25,6 @@ public record UserPages(
         AppCatalog catalog,
         PasswordLocations passwords,
         Publishers publishers,
-        CourseAccess courses,
         Runnable expectStart) {
     /// The path prefix of the pages for an app's managers.
     private static final String APPS = "/apps/";
@@ -43,10 +42,7 @@ public record UserPages(
 
     private Answer home(Request request, Principal principal) {
         expectStart.run();
-        return responses.page(
-                request,
-                new HomeFacts(
-                        responses.title(), responses.me(request, principal), courses.awaitsAnswerFrom(principal)));
+        return responses.page(request, new HomeFacts(responses.title(), responses.me(request, principal)));
     }
 
     private Answer account(Request request, Principal principal) {

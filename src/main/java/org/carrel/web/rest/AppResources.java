@@ -176,7 +176,11 @@ public record AppResources(
                 problem.map(Message::toField).orElse(null),
                 documentId,
                 appCatalog.runFailedAt(app.id()).orElse(null),
-                runsJobs.test(app) ? true : null);
+                runsJobs.test(app) ? true : null,
+                appCatalog
+                        .listing(app.id())
+                        .map(it -> new AppInfo.ContentInfo(it.type(), it.owners(), it.updated()))
+                        .orElse(null));
     }
 
     /// Returns an error message if no node is large enough for the app. If the app offers choices, such as the
@@ -200,6 +204,7 @@ public record AppResources(
                 logoUrl(app.id()),
                 null,
                 app.category().orElse(null),
+                null,
                 null,
                 null,
                 null,

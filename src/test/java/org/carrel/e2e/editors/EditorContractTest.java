@@ -231,7 +231,8 @@ record EditorContractTest(Editor editor, Origin origin) {
                             "/api/v1/files/content?path=" + PortalLinks.encoded(file),
                             "application/octet-stream",
                             "Version: 1.0\n".getBytes(StandardCharsets.UTF_8));
-        try (Sitting linked = server.open(user, editor, origin, "?carrel-folder=" + PortalLinks.encoded(plain))) {
+        try (Sitting linked =
+                server.open(user, editor, origin, "?data=harvest&carrel-folder=" + PortalLinks.encoded(plain))) {
             linked.awaitText("first.txt");
             if (editor == Editor.RSTUDIO) assertThat(linked.evaluate("getwd()")).endsWith(plain);
 

@@ -203,8 +203,8 @@ public final class PortalPagesFixture implements AutoCloseable {
     private List<Routes.Row> otherPages(PageResponses responses, PortalLinks links) {
         PasswordLocations passwords = new PasswordLocations(registered.users.service(), registered.users.file());
         PublishedPages published = new PublishedPages(responses, links, passwords, new FakePublishing());
-        List<Routes.Row> rows = new ArrayList<>(
-                new UserPages(responses, links, agent, passwords, published, CourseAccess.NONE, () -> {}).routes());
+        List<Routes.Row> rows =
+                new ArrayList<>(new UserPages(responses, links, agent, passwords, published, () -> {}).routes());
         rows.addAll(MyFiles.pages(responses));
         rows.addAll(published.routes());
         rows.addAll(ReportsStartup.pages(responses));

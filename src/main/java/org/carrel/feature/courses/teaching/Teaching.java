@@ -40,13 +40,6 @@ public final class Teaching implements CourseAccess {
     }
 
     @Override
-    public boolean awaitsAnswerFrom(Principal who) {
-        return rosters.enrollmentsOf(who.user())
-                .anyMatch(it -> it.role().isEmpty()
-                        || addresses.unconfirmed(who.person(), it).isPresent());
-    }
-
-    @Override
     public boolean teaches(Principal who, Session session) {
         return rosters.courses().get().stream()
                 .anyMatch(course ->

@@ -67,7 +67,7 @@ public final class PublishCommand extends ApiCommand {
                     + " `carrel published`. You can specify any app that you own or co-own.")
     Optional<String> app = Optional.empty();
 
-    @Option(names = "--title", paramLabel = "TEXT", description = "Title to show on the app's tile in the portal.")
+    @Option(names = "--title", paramLabel = "TEXT", description = "Title to show in the portal.")
     Optional<String> title = Optional.empty();
 
     @Option(

@@ -58,4 +58,13 @@ public record AppVersion(
                 >= 0;
         return wins ? numberedAtLeast(other.number) : other.numberedAtLeast(number);
     }
+
+    /// Returns what the version is to a reader, regardless of its framework.
+    public String type() {
+        String mode = requirements.mode();
+        if (isPin()) return "pin";
+        if (mode.endsWith("api")) return "api";
+        if (requirements.canRunAgain()) return mode.endsWith("script") ? "script" : "report";
+        return mode.equals("static") ? "page" : "app";
+    }
 }

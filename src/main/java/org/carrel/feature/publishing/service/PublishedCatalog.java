@@ -28,6 +28,7 @@ import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Hosting;
 import org.carrel.domain.app.Launching;
+import org.carrel.domain.app.Listing;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SessionVersion;
@@ -118,6 +119,23 @@ public final class PublishedCatalog extends ForwardingAppCatalog implements Path
 
     public void showFailedRuns(Function<PublishedApp, Optional<Instant>> source) {
         failedRuns = source;
+    }
+
+    @Override
+    public Optional<Listing> listing(AppId id) {
+        return claim(id).flatMap(app -> app.defaultVersion().map(version -> listing(app, version)));
+    }
+
+    private Listing listing(PublishedApp app, AppVersion version) {
+        Instant updated = outputs.apply(app).stream()
+                .filter(it -> it.isOfLiveVersion(app))
+                .map(Output::at)
+                .max(Instant::compareTo)
+                .orElse(version.at());
+        return new Listing(
+                version.type(),
+                app.owners().stream().map(UserId::value).sorted().toList(),
+                updated);
     }
 
     @Override

@@ -30,7 +30,14 @@ public record PublishedMapper(Publishing publishing, AppCatalog catalog, AppDeta
                 deployments.isEmpty() ? app.created() : deployments.getFirst().at(),
                 permissions(app),
                 isAudienceRestricted(app),
-                runs.failedAt(app).orElse(null));
+                runs.failedAt(app).orElse(null),
+                app.defaultVersion()
+                        .or(() -> app.history().versions().stream().findFirst())
+                        .map(AppVersion::type)
+                        .orElse(null),
+                !deployments.isEmpty()
+                        && deployment(app, deployments.getFirst()).state().equals(PublishedDeployment.FAILED),
+                app.description());
     }
 
     public PublishedInfo info(PublishedApp app) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param heldBack whether some of the app's owners or users cannot open it until an administrator marks it as trusted.
 ///     This happens only in path mode
 /// @param runFailedAt when the last run of a report's live version failed; absent unless that run failed
+/// @param type `app`, `api`, `report`, `script`, `page` or `pin`; absent if the app has no version
+/// @param buildFailed true if the last deployment failed
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishedSummary(
         String guid,
@@ -27,4 +29,7 @@ public record PublishedSummary(
         Instant changed,
         PublishedPermissions permissions,
         boolean heldBack,
-        @Nullable Instant runFailedAt) {}
+        @Nullable Instant runFailedAt,
+        @Nullable String type,
+        @Nullable Boolean buildFailed,
+        @Nullable String description) {}

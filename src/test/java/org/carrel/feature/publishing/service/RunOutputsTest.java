@@ -40,6 +40,7 @@ import org.carrel.base.mail.TemporaryMailException;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.Digest;
 import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.app.Listing;
 import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.app.SessionVersion;
 import org.carrel.domain.machine.NodeName;
@@ -257,6 +258,17 @@ class RunOutputsTest {
         resultOf("queued");
         assertThat(renderer.lastEnvironment).isEqualTo(environment);
         assertThat(checkedParameters).containsOnly(environment.get(RunParameters.VARIABLE));
+    }
+
+    @Test
+    void the_library_dates_a_report_by_its_newest_output() throws Exception {
+        lab.clock.advance(Duration.ofSeconds(1));
+        Instant rendered = run("monday").result().orElseThrow().at();
+        lab.clock.advance(Duration.ofSeconds(1));
+        run("error");
+        assertThat(gateway.catalog.listing(app().app())).contains(new Listing("script", List.of("ben"), rendered));
+        deploy(upload("two"));
+        assertThat(gateway.catalog.listing(app().app()).map(Listing::updated)).contains(live().at());
     }
 
     @Test
