@@ -245,7 +245,7 @@ scenario_demo() {
 }
 
 # Check the contract of all four editors in Chromium. Supply rstudio=PATH_OF_RSERVER. editors= and origin= select a part.
-scenario_editors() { with_editors junit EditorContractTest; }
+scenario_editors() { with_editors junit SecretsPageTest,EditorContractTest; }
 
 # Follow a class through several days on a server from `carrel setup`. The parameters are those of the scenario editors.
 scenario_ordinary_week() { with_editors junit OrdinaryWeekTest ${small:+origin=own}; }

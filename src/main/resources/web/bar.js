@@ -305,7 +305,7 @@
 
   async function askConsent() {
     consent ??= Promise.all([import(new URL("web/joinrequest.js", base)), styled("share.css")]).then(([it]) => it.consentDialog({ root, t, post, element }));
-    (await consent).show(lost || silent() ? undefined : asker());
+    (await consent).show(lost || silent() ? undefined : asker(), state.hasSecrets);
   }
 
   /** To all users, such as "Maintenance at 18:00". */

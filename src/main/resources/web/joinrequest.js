@@ -17,15 +17,16 @@ export function consentDialog({ root, t, post, element }) {
   /**
    * Each request gets a new dialog, so that consent never passes to another user or role.
    * @param {JoinRequest} [request] the request that is waiting, if any
+   * @param {boolean} [hasSecrets] whether the session has its owner's personal secrets
    */
-  function show(request) {
+  function show(request, hasSecrets = false) {
     if (shown?.dialog.open && shown.request.user === request?.user && shown.request.role === request?.role) return;
     shown?.dialog.close();
-    shown = request && { request, dialog: open(request) };
+    shown = request && { request, dialog: open(request, hasSecrets) };
   }
 
-  /** @param {JoinRequest} request */
-  function open(request) {
+  /** @param {JoinRequest} request @param {boolean} hasSecrets */
+  function open(request, hasSecrets) {
     const title = element("h2", { id: "consent-title", tabindex: "-1", autofocus: "" }, request.role === "view" ? t("asks-view", request) : t("asks-work", request));
     const agree = /** @type {HTMLInputElement} */ (element("input", { type: "checkbox", "data-act": "agree" }));
     const decline = element("button", { type: "button", "data-act": "decline" }, t("decline"));
@@ -36,6 +37,7 @@ export function consentDialog({ root, t, post, element }) {
         "dialog",
         { class: "card", "aria-labelledby": "consent-title" },
         title,
+        ...(hasSecrets ? [element("p", { class: "caution" }, t("secrets"))] : []),
         element("p", { class: "row" }, element("label", {}, agree, t("agree", request))),
         problem,
         element("p", { class: "acts" }, decline, allow),

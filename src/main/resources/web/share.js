@@ -15,6 +15,7 @@ export function sharingDialog({ say, post, element, timeOfDay, editsApart }) {
   const trouble = element("p", { class: "trouble", role: "alert" });
   const people = element("ul", { class: "people" });
   const admins = element("p", { class: "soft" }, say("share.admins"));
+  const secrets = element("p", { class: "caution" }, say("bar.secrets"));
   const roles = element("fieldset", {}, element("legend", {}, say("share.who")));
   const minutes = choice("share.time", MINUTES, 60, (each) => (each < 60 ? `${each} min` : `${each / 60} h`));
   const places = choice("share.people", PEOPLE, 1, String);
@@ -28,6 +29,7 @@ export function sharingDialog({ say, post, element, timeOfDay, editsApart }) {
       { class: "card", "aria-labelledby": "share-title" },
       element("h2", { id: "share-title" }, say("share.title")),
       ...(editsApart ? [element("p", { class: "caution" }, say("share.apart"))] : []),
+      secrets,
       people,
       form,
       made,
@@ -47,6 +49,7 @@ export function sharingDialog({ say, post, element, timeOfDay, editsApart }) {
     roles.replaceChildren(roles.firstChild ?? "", ...state.roles.map((/** @type {string} */ role, /** @type {number} */ i) => radio(role, i === 0, state.roles.length > 1)));
     form.hidden = state.roles.length === 0;
     admins.hidden = !state.adminsEnter;
+    secrets.hidden = !state.hasSecrets;
     made.hidden = true;
     trouble.textContent = "";
     update(state);

@@ -65,6 +65,11 @@ final class ShareCommand extends ApiCommand {
                 .map(seconds -> Math.toIntExact(Math.min(Integer.MAX_VALUE, (seconds + 59) / 60)))
                 .orElse(null);
         ShareRequest request = new ShareRequest(viewOnly ? "view" : "work", minutes, maxParticipants.orElse(null));
+        if (Boolean.TRUE.equals(client.get(sharing, SharingInfo.class).hasSecrets()))
+            environment()
+                    .err()
+                    .println(
+                            "Warning: this session has your personal secrets. Anyone who joins can read and keep them.");
         ShareLinkInfo link = client.post(sharing + "/links", request, ShareLinkInfo.class);
         if (server.json) printJson(link);
         else println(String.valueOf(link.url()));

@@ -18,8 +18,8 @@ public final class ShellScript {
                         .collect(Collectors.joining());
     }
 
-    public static String quote(List<String> words) {
-        return words.stream().map(ShellScript::quote).collect(Collectors.joining(" "));
+    public static String quote(List<String> arguments) {
+        return arguments.stream().map(ShellScript::quote).collect(Collectors.joining(" "));
     }
 
     /// Source: POSIX, "Shell Command Language", 2.2.2.

@@ -14,6 +14,7 @@ import org.carrel.server.metrics.SessionMetricsRecorder;
 import org.carrel.session.Authors;
 import org.carrel.session.Homes;
 import org.carrel.session.LaunchObserver;
+import org.carrel.session.PersonalSecrets;
 import org.carrel.session.PublishedSecrets;
 import org.carrel.session.SessionExtras;
 import org.carrel.session.agent.Agent;
@@ -60,7 +61,8 @@ public final class SessionServices {
                         .with(
                                 authors,
                                 node.extensions.find(LaunchObserver.class).orElse(LaunchObserver.NONE),
-                                node.extensions.find(PublishedSecrets.class).orElse(PublishedSecrets.OF_OWNERS)),
+                                node.extensions.find(PublishedSecrets.class).orElse(PublishedSecrets.OF_OWNERS),
+                                node.extensions.find(PersonalSecrets.class).orElse(PersonalSecrets.NONE)),
                 node.extensions.find(SessionFolders.class).orElse(SessionFolders.NONE),
                 node.users.statuses));
         node.apps.sources.enableCleanup(agent::appDirectoriesInUse);

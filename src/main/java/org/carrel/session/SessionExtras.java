@@ -24,15 +24,25 @@ public interface SessionExtras {
         return PublishedSecrets.OF_OWNERS;
     }
 
-    default SessionExtras with(Authors authors, LaunchObserver observer, PublishedSecrets secrets) {
-        record Combined(SessionExtras others, Authors authors, LaunchObserver observer, PublishedSecrets secrets)
+    default PersonalSecrets personalSecrets() {
+        return PersonalSecrets.NONE;
+    }
+
+    default SessionExtras with(
+            Authors authors, LaunchObserver observer, PublishedSecrets secrets, PersonalSecrets personalSecrets) {
+        record Combined(
+                SessionExtras others,
+                Authors authors,
+                LaunchObserver observer,
+                PublishedSecrets secrets,
+                PersonalSecrets personalSecrets)
                 implements SessionExtras {
             @Override
             public Pieces of(Session session, App app, String path) {
                 return others.of(session, app, path);
             }
         }
-        return new Combined(this, authors, observer, secrets);
+        return new Combined(this, authors, observer, secrets, personalSecrets);
     }
 
     /// @param environment additional variables; the app's own variables take precedence

@@ -43,7 +43,9 @@ bring_back_workspace() {
     [ ! -e "$target" ] && mv "workspaces/R-$version/$saved" "$target" && rmdir "workspaces/R-$version"
 }
 
-env | LC_ALL=C sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*=\).*/^\1/p' >"$CARREL_RSTUDIO_TMP/variables"
+# A line within a value must not pass for a name, because it may be part of a secret.
+LC_ALL=C tr '\n\0' ' \n' </proc/$$/environ |
+    LC_ALL=C sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*=\).*/^\1/p' >"$CARREL_RSTUDIO_TMP/variables"
 for state in sessions/active/session-*/"$saved" suspended-session workspaces/*/"$saved" ctx/*; do
     [ ! -d "$state" ] || forget_settings "$state"
 done

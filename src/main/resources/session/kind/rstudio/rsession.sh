@@ -32,19 +32,27 @@ await_previous_r() (
     return 1
 )
 
-# Prints the machine's preferences with one more default. RStudio reads its option for that default only after R has
+# Prints the machine's preferences with more defaults. RStudio reads its option for the first one only after R has
 # started (UserPrefsComputedLayer.cpp).
 print_preferences() (
     IFS=:
     for directory in ${XDG_CONFIG_DIRS:-} /etc; do
         machine=$(cat "$directory/rstudio/rstudio-prefs.json" 2>/dev/null) && break
     done
-    case $machine in
-    *'"run_rprofile_on_resume"'*) printf %s "$machine" ;;
-    *'"'*) printf '{"run_rprofile_on_resume": true, %s' "${machine#*\{}" ;;
-    *) echo '{"run_rprofile_on_resume": true}' ;;
-    esac
+    add_default run_rprofile_on_resume true
+    # RStudio would save each terminal's variables in the home.
+    [ -z "${CARREL_SECRET_NAMES:-}" ] || add_default terminal_track_environment false
+    printf %s "$machine"
 )
+
+# add_default NAME VALUE
+add_default() {
+    case $machine in
+    *"\"$1\""*) ;;
+    *'"'*) machine="{\"$1\": $2, ${machine#*\{}" ;;
+    *) machine="{\"$1\": $2}" ;;
+    esac
+}
 
 # Only one copy of this script may decide to start R. Any other failure than a held lock must not prevent the start.
 exec 9<"$0"
@@ -67,4 +75,6 @@ case " $* " in *' --r-restore-workspace'[\ =]'0 '*) export CARREL_SAFE_MODE=1 ;;
 mkdir -p "$CARREL_RSTUDIO_TMP/defaults/rstudio" &&
     print_preferences >"$CARREL_RSTUDIO_TMP/defaults/rstudio/rstudio-prefs.json" &&
     export XDG_CONFIG_DIRS="$CARREL_RSTUDIO_TMP/defaults${XDG_CONFIG_DIRS:+:$XDG_CONFIG_DIRS}"
+# A suspended R saves its variables in the home, and from there they would reach snapshots and backups.
+[ -z "${CARREL_SECRET_NAMES:-}" ] || set -- "$@" --session-ephemeral-env-vars "$CARREL_SECRET_NAMES"
 exec "$CARREL_RSESSION" "$@" --session-rprofile-on-resume-default 1

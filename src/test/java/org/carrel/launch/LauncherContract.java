@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.machine.Endpoint;
 import org.carrel.domain.machine.ResourceLimits;
 import org.carrel.domain.session.Handle;
@@ -108,6 +109,16 @@ public abstract class LauncherContract<L extends LocalLauncher> {
     protected WorkloadStatus awaitEnd(Handle handle) throws Exception {
         Await.until("its end", TIMEOUT, () -> !(launcher.status(handle) instanceof WorkloadStatus.Alive));
         return launcher.status(handle);
+    }
+
+    @Test
+    void secrets_arrive_unchanged_and_do_not_replace_the_apps_variables() throws Exception {
+        SecretValue secret = new SecretValue("pa$$word ${X} it's\nü");
+        LaunchSpec spec = shell("printf '%s|%s' \"$DB\" \"$GREETING\"");
+
+        launch(PrivateEnvironment.add(spec, Map.of("DB", secret, "GREETING", secret), launcher.directory(spec.id())));
+
+        awaitLog(spec, secret.value() + "|good day");
     }
 
     @Test

@@ -730,6 +730,29 @@ class PagesInBrowserTest {
         assertThat(page.locator("#why")).hasText("Stopped by you.");
     }
 
+    @Test
+    void sharing_and_approving_warn_if_the_session_has_secrets() throws IOException {
+        String state = portal.samples.toolbarState("ready", null).replaceFirst("\\{", "{\"roles\":[\"work\"],");
+        portal.toolbarState = state.replaceFirst("\\{", "{\"hasSecrets\":true,");
+        page.addInitScript(RECORD_TOOLBAR);
+        page.navigate(portal.url(SESSION));
+        await(() -> portal.listeners(SESSION + ".carrel/events") > 0);
+        Locator warning = page.locator("dialog[open]").getByText("This session has your personal secrets");
+
+        page.locator("[data-act=share]").press("Enter");
+        assertThat(warning).isVisible();
+        page.keyboard().press("Escape");
+        String asking = "{\"sharing\":{\"participants\":[],\"links\":[],\"asking\":[{\"user\":\"ben\"}]},";
+        publishState(portal, portal.toolbarState.replaceFirst("\\{", asking));
+        assertToolbarAccessible("[data-act=let-in]");
+        assertThat(warning).isVisible();
+
+        publishState(portal, state);
+        page.locator("[data-act=share]").click();
+        assertToolbarAccessible("dialog form");
+        assertThat(warning).isHidden();
+    }
+
     private void askToJoin(String user, String role) {
         String sharing =
                 "{\"sharing\":{\"participants\":[],\"links\":[],\"asking\":[{\"user\":\"%s\",\"role\":\"%s\"}]},";

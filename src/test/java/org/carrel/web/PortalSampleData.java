@@ -34,6 +34,7 @@ import org.carrel.feature.homes.service.ReplicaService;
 import org.carrel.feature.homes.web.HomeInfo;
 import org.carrel.feature.pools.web.PoolInfo;
 import org.carrel.feature.pools.web.SlotInfo;
+import org.carrel.feature.secrets.SecretsInfo;
 import org.carrel.feature.usage.UsageInfo;
 import org.carrel.feature.users.UserInfo;
 import org.carrel.feature.users.roster.RosterInfo;
@@ -277,6 +278,12 @@ final class PortalSampleData {
                         "Ben Groß",
                         "ben@uni.example"),
                 new UserInfo("joerg-mueller-luedenscheidt", List.of(), "uni", "disabled", now, now, null, null));
+    }
+
+    SecretsInfo secrets() {
+        return new SecretsInfo(
+                List.of(new SecretsInfo.SecretInfo("DB_PASSWORD", token().created())),
+                List.of(new SecretsInfo.SecretEditorInfo("jupyter", "Jupyter", "if-approved", false, false)));
     }
 
     TokenInfo token() {

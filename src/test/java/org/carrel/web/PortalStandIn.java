@@ -182,9 +182,11 @@ final class PortalStandIn implements AutoCloseable {
         }
         Object found = switch (parts.getFirst()) {
             case "me" ->
-                parts.contains("email")
-                        ? Map.of("address", "ada@lab.example", "canSend", true, "canReset", true)
-                        : samples.me();
+                switch (parts.getLast()) {
+                    case "email" -> Map.of("address", "ada@lab.example", "canSend", true, "canReset", true);
+                    case "secrets" -> samples.secrets();
+                    default -> samples.me();
+                };
             case "history" -> new HistoryInfo(samples.past(), List.of(), null);
             case "audit" ->
                 samples.audit(

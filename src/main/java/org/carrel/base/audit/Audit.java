@@ -85,6 +85,8 @@ public interface Audit {
         MACHINE_END,
         /// The build of an app's environment was started, or the environment was removed.
         ENVIRONMENT,
+        /// A user changed a personal secret, or which editors receive the secrets.
+        SECRET,
         /// The content of a read-only group folder was replaced, or a writable one was deleted.
         FOLDER,
         /// An administrator announced or withdrew a notice to all users.

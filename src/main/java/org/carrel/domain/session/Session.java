@@ -263,6 +263,11 @@ public record Session(
                 next);
     }
 
+    /// Returns whether a user who joins the session now could read its owner's personal secrets.
+    public boolean exposesSecrets() {
+        return state instanceof SessionState.Ready ready && ready.workload().hasSecrets();
+    }
+
     public boolean isAsleep() {
         return sleep.isPresent() && state instanceof SessionState.Ready;
     }

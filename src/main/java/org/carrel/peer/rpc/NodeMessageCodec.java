@@ -229,7 +229,8 @@ public final class NodeMessageCodec {
                 handle.fields(),
                 endpoint instanceof Endpoint.Unix(String path) ? path : null,
                 endpoint instanceof Endpoint.Tcp(int port) ? port : null,
-                workload.pid().isPresent() ? workload.pid().getAsLong() : null);
+                workload.pid().isPresent() ? workload.pid().getAsLong() : null,
+                workload.hasSecrets() ? true : null);
     }
 
     private static Workload workload(WorkloadJson json) {
@@ -240,7 +241,8 @@ public final class NodeMessageCodec {
         return new Workload(
                 new Handle(json.launcher(), json.version(), json.fields()),
                 endpoint,
-                pid == null ? OptionalLong.empty() : OptionalLong.of(pid));
+                pid == null ? OptionalLong.empty() : OptionalLong.of(pid),
+                Boolean.TRUE.equals(json.hasSecrets()));
     }
 
     static EndJson toJson(End end) {

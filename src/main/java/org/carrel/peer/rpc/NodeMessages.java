@@ -227,7 +227,8 @@ public final class NodeMessages {
             Map<String, String> fields,
             @Nullable String socket,
             @Nullable Integer port,
-            @Nullable Long pid) {}
+            @Nullable Long pid,
+            @Nullable Boolean hasSecrets) {}
 
     record SessionJson(
             String id,

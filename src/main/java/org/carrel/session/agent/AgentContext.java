@@ -133,8 +133,8 @@ record AgentContext(
     }
 
     /// Describes a launched process or container, for use in the session's state.
-    Workload workload(Handle handle, Endpoint endpoint) {
-        return new Workload(handle, endpoint, pid(handle));
+    Workload workload(SessionId id, Handle handle, Endpoint endpoint) {
+        return new Workload(handle, endpoint, pid(handle), journal().hasSecrets(id));
     }
 
     OptionalLong pid(Handle handle) {

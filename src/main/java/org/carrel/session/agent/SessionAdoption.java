@@ -180,7 +180,7 @@ final class SessionAdoption {
                 ? agentContext.ends().afterReady(record.id(), status)
                 : agentContext.ends().beforeReady(record.id(), status);
         if (end.isPresent()) return endedState(record, end.get());
-        return runningState(record, agentContext.workload(handle.get(), record.endpoint()), status);
+        return runningState(record, agentContext.workload(record.id(), handle.get(), record.endpoint()), status);
     }
 
     private SessionState runningState(SessionRecord record, Workload workload, WorkloadStatus status) {

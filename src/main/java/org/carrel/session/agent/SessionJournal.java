@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /// `SessionRuntime.change` serializes the writes for each session.
 public final class SessionJournal {
     private static final Logger log = LoggerFactory.getLogger(SessionJournal.class);
+    private static final String SECRETS_MARKER = "has-secrets";
     static final String RECORD = "record";
     static final String BACKUP = "record.bak";
 
@@ -136,6 +137,15 @@ public final class SessionJournal {
                     directory.getFileName(),
                     e.toString());
         }
+    }
+
+    /// Records that the session receives personal secrets, but nothing about them.
+    void recordSecrets(SessionId id) throws IOException {
+        AtomicFile.replace(directory(id).resolve(SECRETS_MARKER), new byte[0]);
+    }
+
+    boolean hasSecrets(SessionId id) {
+        return Files.exists(directory(id).resolve(SECRETS_MARKER));
     }
 
     /// Returns whether an administrator has drained this node.

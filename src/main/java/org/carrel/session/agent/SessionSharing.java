@@ -53,8 +53,11 @@ final class SessionSharing {
         Optional<Message> problem =
                 denial(session.get(), app, by, wanted).or(() -> findProblem(session.get(), wanted, rules));
         if (problem.isPresent()) return new Refused(problem.get());
+        // A session with secrets started before its app had `admins-enter`, so its owner is still asked.
         SharingChange change = wanted instanceof SharingChange.Ask(var role, var welcome)
-                ? new SharingChange.Ask(role, welcome && rules.administrators())
+                ? new SharingChange.Ask(
+                        role,
+                        welcome && rules.administrators() && !session.get().exposesSecrets())
                 : wanted;
         Optional<NodeAnswer> answer = eventLoop.request(new NodeEvent.Share(id, by, users.accountOf(by), change));
         if (answer.isPresent() && answer.get() instanceof NodeAnswer.Impossible(var reason)) return new Refused(reason);

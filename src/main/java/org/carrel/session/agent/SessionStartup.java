@@ -189,6 +189,7 @@ final class SessionStartup {
                     buildExtras(session, app, plan, runsAsOwner(session, app, driver), homes, location.directory());
             LaunchSpec plain = spec(session, app, driver, location.appEndpoint(), signOn, plan, extras);
             LaunchSpec spec = runsAsOwner(session, app, driver) ? folders.addTo(plain, session) : plain;
+            if (runsAsOwner(session, app, driver)) spec = withPersonalSecrets(spec, session, app, location.directory());
             Handle handle = launcher.launch(withSecrets(spec, session, app, location.directory()));
             failpoint.at("after launch");
             // Keep the workload even if its handle cannot be saved, because adoption can find the workload by its
@@ -199,7 +200,7 @@ final class SessionStartup {
             // Report the wait first, or the page would briefly say that the app is loading.
             if (engine.isPresent() && launcher.status(handle) instanceof WorkloadStatus.Waiting(var queue))
                 agentContext.send(new NodeEvent.Queued(id, Optional.of(queue)));
-            agentContext.send(new NodeEvent.Launched(id, agentContext.workload(handle, endpoint)));
+            agentContext.send(new NodeEvent.Launched(id, agentContext.workload(id, handle, endpoint)));
         } catch (LaunchException e) {
             reportLaunchFailure(
                     session, Message.of("launch.failed", "could not launch the session: {detail}", Message.from(e)));
@@ -216,6 +217,14 @@ final class SessionStartup {
             log.error("unexpected error while launching session session={} app={}", id, session.app(), e);
             reportLaunchFailure(session, explainLaunchFailure(session, e));
         }
+    }
+
+    private LaunchSpec withPersonalSecrets(LaunchSpec spec, Session session, App app, String directory)
+            throws IOException {
+        Map<String, SecretValue> secrets = sessionExtras.personalSecrets().of(session, app);
+        if (secrets.isEmpty()) return spec;
+        agentContext.journal().recordSecrets(session.id());
+        return PrivateEnvironment.add(spec, secrets, Path.of(directory));
     }
 
     private LaunchSpec withSecrets(LaunchSpec spec, Session session, App app, String directory)

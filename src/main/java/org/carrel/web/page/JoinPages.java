@@ -104,7 +104,7 @@ record JoinPages(PageResponses responses, PortalLinks links, SessionLookup looku
                 link.map(ShareLink::until).orElse(null),
                 link.isPresent() ? List.of() : roles,
                 link.isEmpty() && asked.isPresent(),
-                link.isEmpty() && principal.isAdmin() && rules.administrators(),
+                link.isEmpty() && principal.isAdmin() && rules.administrators() && !session.exposesSecrets(),
                 link.isEmpty() ? links.addressOf(session, request.head()) : null,
                 responses.me(request, principal));
         return responses.page(request, facts);

@@ -364,6 +364,7 @@ public interface PageFacts {
     ///     then
     /// @param roles the roles that the owner can give to others; empty if the session cannot be shared
     /// @param adminsEnter whether administrators can join without approval
+    /// @param hasSecrets whether participants could read the viewer's personal secrets
     /// @param sharing the sharing details, which only the owner receives
     /// @param notices the current notices for all users
     /// @param version the status of a published app's version: `current | superseded | withdrawn`
@@ -393,6 +394,7 @@ public interface PageFacts {
             String startUrl,
             List<String> roles,
             boolean adminsEnter,
+            boolean hasSecrets,
             @Nullable SharingInfo sharing,
             List<?> notices,
             String kind,

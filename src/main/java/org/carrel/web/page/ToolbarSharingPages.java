@@ -72,7 +72,7 @@ record ToolbarSharingPages(PortalLinks links, SessionActions actions) {
     private Answer change(Request request, Session session, UserId user, SharingChange change)
             throws InterruptedException {
         return switch (actions.sharing().change(session, user, change, request.head())) {
-            case SharingAnswer.Done(var now) -> Answer.json(200, Json.bytes(SharingInfo.of(now.sharing())));
+            case SharingAnswer.Done(var now) -> Answer.json(200, Json.bytes(SharingInfo.of(now)));
             case SharingAnswer.Refused(var reason) ->
                 ProblemResponses.withCode(request.head(), 409, "not-shared", reason);
         };

@@ -66,8 +66,9 @@ record ToolbarStateBuilder(PortalLinks links, SessionLookup lookup, Banners bann
                                 ? PortalLinks.startPath(session.key())
                                 : links.restartPath(session, head)),
                 own ? roles(session, head) : List.of(),
-                lookup.sharingRules(session).administrators(),
-                own && !session.sharing().equals(Sharing.NONE) ? SharingInfo.of(session.sharing()) : null,
+                lookup.sharingRules(session).administrators() && !session.exposesSecrets(),
+                own && session.exposesSecrets(),
+                own && !session.sharing().equals(Sharing.NONE) ? SharingInfo.of(session) : null,
                 banners.forUser(viewer).banners(),
                 session.kind().value(),
                 lookup.catalog()

@@ -42,7 +42,7 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
                                 "the response lists the session's participants, its share"
                                         + " links, and pending join requests from administrators")
                         .fails(404, NOT_FOUND)
-                        .handledBy(apiCall -> ApiCall.json(200, SharingInfo.of(visibleSharing(apiCall)))),
+                        .handledBy(apiCall -> ApiCall.json(200, visibleSharing(apiCall))),
                 Route.delete(
                                 SHARING,
                                 "endSharing",
@@ -138,7 +138,7 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
 
     private Answer change(ApiCall apiCall, SharingChange change) throws InterruptedException {
         return switch (sharingService.change(session(apiCall), caller(apiCall), change, apiCall.head())) {
-            case SharingAnswer.Done(var session) -> ApiCall.json(200, SharingInfo.of(session.sharing()));
+            case SharingAnswer.Done(var session) -> ApiCall.json(200, SharingInfo.of(session));
             case SharingAnswer.Refused(var reason) -> throw refused(apiCall, reason);
         };
     }
@@ -148,14 +148,15 @@ public record SharingResources(SharingService sharingService, Views views, Sessi
     }
 
     /// A user who has asked to join a session, but may not manage it, sees only the state of that request.
-    private Sharing visibleSharing(ApiCall apiCall) {
+    private SharingInfo visibleSharing(ApiCall apiCall) {
         return Optional.of(apiCall.pathParameter("id"))
                 .filter(SessionId::isWellFormed)
                 .flatMap(id -> views.current().session(new SessionId(id)))
                 .filter(session -> !apiCall.mayManage(session))
                 .map(session -> session.sharing().requestedBy(apiCall.caller().user()))
                 .filter(own -> !own.equals(Sharing.NONE))
-                .orElseGet(() -> session(apiCall).sharing());
+                .map(own -> SharingInfo.of(own, false))
+                .orElseGet(() -> SharingInfo.of(session(apiCall)));
     }
 
     private Session session(ApiCall apiCall) {

@@ -2,6 +2,7 @@ package org.carrel.e2e.editors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,9 @@ record EditorContractTest(Editor editor, Origin origin) {
     /// Keeps the default idle timeout at two hours on a machine with swap.
     private static final String AWAKE = "sleep: never\n";
 
+    /// The second line looks like an assignment, as the end of a key in Base64 does.
+    private static final String SECRET = "pa$$word ${X} it's\nopensesame==";
+
     private static ClassServer server;
     private static Sitting sitting;
 
@@ -71,6 +75,7 @@ record EditorContractTest(Editor editor, Origin origin) {
     @BeforeParameterizedClassInvocation
     static void openFirstSession(Editor editor, Origin origin) throws Exception {
         server.enroll(List.of(userOf(editor, origin)));
+        server.apiOf(userOf(editor, origin)).post("/api/v1/me/secrets/DB", Map.of("value", SECRET), JsonNode.class);
         server.configure(editor, CHOICES + AWAKE + "env: {TERM_WEEK: one, WITHDRAWN: secret}\n");
         sitting = server.open(userOf(editor, origin), editor, origin, "?data=rainfall");
     }
@@ -102,6 +107,15 @@ record EditorContractTest(Editor editor, Origin origin) {
     }
 
     @Test
+    @Order(2)
+    void a_personal_secret_reaches_the_console_and_the_terminal_but_no_command_line() throws Exception {
+        assertThat(sitting.evaluate(editor.language.variable("DB"))).isEqualTo(SECRET);
+        assertThat(sitting.shell("printenv DB")).isEqualTo(SECRET);
+        assertThat(server.machine.run("grep -ls 'openses[a]me' /proc/[0-9]*/cmdline || true"))
+                .isBlank();
+    }
+
+    @Test
     @Order(3)
     void a_second_session_has_the_saved_work_and_the_current_settings_and_packages() throws Exception {
         Language language = editor.language;
@@ -110,6 +124,12 @@ record EditorContractTest(Editor editor, Origin origin) {
         assertThat(variables("TERM_WEEK", "WITHDRAWN", "CARREL_CHOICE_DATA", "CUDA_VISIBLE_DEVICES"))
                 .containsExactly("one", "secret", "rainfall", "0");
         endSession();
+        assertThat(server.machine
+                        .run("grep -rls 'openses[a]me' /var/lib/carrel --exclude-dir=" + sitting.id + " || true")
+                        .lines())
+                .as("the homes, logs and records that have the personal secret")
+                .containsExactly("/var/lib/carrel/store/personal-secrets.jsonl");
+        assertThat(server.machine.run("carrel logs " + sitting.id)).doesNotContain("sesame");
 
         server.configure(editor, CHOICES + AWAKE + "env: {TERM_WEEK: two}\n");
         server.addCoursePackage(editor);
@@ -118,6 +138,9 @@ record EditorContractTest(Editor editor, Origin origin) {
         assertThat(sitting.shell("cat ~/first.txt ~/second.txt")).isEqualTo("terminal\nconsole");
         assertThat(variables("TERM_WEEK", "WITHDRAWN", "CARREL_CHOICE_DATA", "CUDA_VISIBLE_DEVICES", "CARREL_SESSION"))
                 .containsExactly("two", "", "harvest", "", sitting.id);
+        assertThat(variables("DB"))
+                .as("the secret, now that others choose the packages")
+                .containsExactly("");
         assertThat(sitting.shell("mktemp"))
                 .startsWith(variables("TMPDIR").getFirst())
                 .contains(sitting.id);

@@ -33,7 +33,9 @@ enum Action {
     SIGN_OUT_BROWSER(1, (it, at) -> it.users.signOutBrowser(at, it.pick.user(at)), "page /sign-out"),
     INVITE_CLASS(1, (it, at) -> it.grants.inviteClass(at), "inviteMany"),
     GRANT_QUOTA(1, (it, at) -> it.grants.grantQuota(at), "grantMore"),
-    REVOKE_GRANT(2, (it, at) -> it.grants.revoke(at), "endInvitations", "endGrant"),
+    STORE_SECRET(1, (it, at) -> it.grants.storeSecret(at), "setSecret"),
+    APPROVE_EDITOR(1, (it, at) -> it.grants.changeApproval(at, it.pick.oneIn(2)), "approveSecrets", "revokeSecrets"),
+    REVOKE_GRANT(2, (it, at) -> it.grants.revoke(at), "endInvitations", "endGrant", "deleteSecret"),
     END_TERM(1, (it, at) -> it.departures.endTerm(at), "carrel end-term", "archiveMember", "eraseMember"),
     HAND_OVER(2, (it, at) -> it.departures.handOver(at), "handOverUser"),
 

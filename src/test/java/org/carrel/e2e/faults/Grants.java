@@ -5,12 +5,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.carrel.e2e.faults.Gateway.Response;
 import org.carrel.e2e.faults.Picker.NotApplicable;
 
-/// Rights that are granted once and revoked for good: invitation links and additional quota.
+/// Rights that are granted once and revoked for good: invitation links, additional quota and personal secrets.
+/// An editor's approval for the secrets can also be granted again.
 final class Grants {
     private static final int MAX_VALID = 4;
+    private static final String SECRETS = "me/secrets";
+    private static final String APPROVED = "approved";
 
     private interface Request<T> {
         T sendTo(Gateway at) throws Exception;
@@ -22,6 +26,11 @@ final class Grants {
     private final Model model;
     private final Picker pick;
     private final List<Grant> all = new ArrayList<>();
+
+    private final Value approval = new Value(
+            "the editor's approval for secrets",
+            Optional.empty(),
+            at -> at.show(SECRETS).findValuesAsText("approved").contains("true") ? APPROVED : Value.REMOVED);
 
     Grants(Cluster cluster, Model model, Picker pick) {
         this.cluster = cluster;
@@ -64,6 +73,26 @@ final class Grants {
                 it -> it.withAdminToken("DELETE", path + "/grants/" + id, Map.of())));
     }
 
+    String storeSecret(Gateway at) throws Exception {
+        requireRoom();
+        String name = "KEY_" + model.nextNumber();
+        at.withAdminToken("POST", SECRETS + "/" + name, Map.of("value", "x")).require();
+        return add(new Grant(
+                "the secret " + name,
+                Right.grantedAt(at),
+                it -> it.show(SECRETS).findValuesAsText("name").contains(name),
+                it -> it.withAdminToken("DELETE", SECRETS + "/" + name, Map.of())));
+    }
+
+    String changeApproval(Gateway at, boolean approves) throws Exception {
+        String path = "me/secret-approvals/" + Settings.EDITOR_APP;
+        return approval.change(
+                at,
+                approves ? APPROVED : Value.REMOVED,
+                () -> at.withAdminToken(approves ? "POST" : "DELETE", path, Map.of())
+                        .require());
+    }
+
     String revoke(Gateway at) throws Exception {
         Grant grant = pick.any(all, it -> it.valid.isGrantedAt(at));
         grant.revocation.sendTo(at).requireRevoked();
@@ -72,7 +101,7 @@ final class Grants {
     }
 
     List<String> wrongGrants() throws Exception {
-        List<String> violations = new ArrayList<>();
+        List<String> violations = new ArrayList<>(approval.violations(cluster));
         for (Gateway at : cluster.gateways)
             for (Grant grant : all)
                 new Comparison(at, violations).expect(grant.valid.isGranted(), grant.works.sendTo(at), grant.name);
@@ -81,6 +110,7 @@ final class Grants {
 
     void settle() {
         for (Grant grant : all) grant.valid.settle();
+        approval.settle();
     }
 
     private void requireRoom() throws NotApplicable {

@@ -13,6 +13,7 @@ import org.carrel.support.Await;
 
 /// The actions that change the settings: at first in every node's own file, and later with `carrel apply`.
 final class Settings {
+    static final String EDITOR_APP = "editor";
     static final String OPEN_APP = "shell";
     /// The start of the name of the app that only the staff can open.
     static final String RESTRICTED_APP = "payroll";
@@ -34,6 +35,7 @@ final class Settings {
         String text() {
             return app(notesApp(), "files: true")
                     + app(OPEN_APP, "files: false")
+                    + "  %s: {kind: vscode, command: [/bin/true], groups: [admin]}\n".formatted(EDITOR_APP)
                     + app(restrictedApp(), "groups: [" + (admitsStaff ? Account.STAFF : "board") + "]")
                     + Cluster.MAIL_SETTINGS
                     + """

@@ -253,6 +253,7 @@ class OpenApiTest {
         if (route.id().equals("announce")) return request.json("{\"text\":\"Closed on Monday\"}");
         if (Set.of("planCourse", "changeCourse").contains(route.id()))
             return request.json(Json.text(CourseRequest.of(COURSE)));
+        if (route.id().equals("setSecret")) return request.json("{\"value\":\"x\"}");
         if (route.id().equals("moveHome")) return request.json("{\"to\":\"n1\"}");
         if (route.id().equals("invite")
                 || route.access() == AccessRule.LOCAL_SOCKET
@@ -287,6 +288,8 @@ class OpenApiTest {
                         case "restoreFile" -> "?path=a&version=0-n1&overwrite=true";
                         default -> "?path=a";
                     };
+        if (route.path().text().contains("/me/secret"))
+            return route.path().text().replaceAll("\\{\\w+}", "faithful");
         if (route.id().equals("getWrittenFiles")) return ApiProtocol.APPS + "/faithful/written-files/n1/" + session;
         boolean pool = route.path().text().startsWith(PoolResources.POOLS);
         String node = pool ? "rstudio" : route.id().equals("forgetNode") ? "n7" : "n1";

@@ -50,6 +50,9 @@ import org.carrel.cluster.view.ViewPublisher;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Service;
+import org.carrel.domain.kind.AppKinds;
+import org.carrel.domain.kind.KindId;
+import org.carrel.domain.kind.KindTrait;
 import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.node.Metadata;
@@ -99,6 +102,9 @@ import org.carrel.feature.publishing.web.PublishedMapper;
 import org.carrel.feature.publishing.web.PublishedResources;
 import org.carrel.feature.quotas.QuotasFixture;
 import org.carrel.feature.revisions.FakeRevisions;
+import org.carrel.feature.secrets.SecretResources;
+import org.carrel.feature.secrets.SecretStore;
+import org.carrel.feature.secrets.UserSecrets;
 import org.carrel.feature.setup.TestSessionResources;
 import org.carrel.feature.usage.UsageResources;
 import org.carrel.feature.usage.api.ResourceConsumption;
@@ -294,6 +300,11 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
         routes.addAll(new FileResources(new FakeAccountFiles(), WriteLimits.NONE, _ -> true, audited::add).routes());
         routes.addAll(diskQuotas.routes(audited::add));
         routes.addAll(certificates.routes());
+        SecretStore secrets = new SecretStore(
+                Stores.map(UserSecrets.TYPE),
+                registered.registry,
+                new AppKinds(Map.of(new KindId("shiny"), Set.of(KindTrait.KEEPS_FILES))));
+        routes.addAll(new SecretResources(secrets, agent, audited::add).routes());
         routes.addAll(SampleBranches.routes(agent, audited::add));
         routes.addAll(new NoticeResources(notices, audited::add).routes());
         routes.addAll(new ServiceResources(

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.app.Variables;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.replication.Rights;
@@ -24,7 +25,6 @@ import org.carrel.feature.publishing.model.AppNames;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.AppRights;
 import org.carrel.feature.publishing.model.Permissions;
-import org.carrel.feature.publishing.model.Variables;
 import org.carrel.peer.legacy.LegacyRights;
 
 /// Merges an app from an older node, which runs an earlier version of Carrel, into the local [AppRecord].

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.carrel.domain.Require;
 import org.carrel.domain.app.Published;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.app.Variables;
 import org.carrel.domain.replication.ChangeCounts;
 import org.carrel.domain.replication.Edited;
 import org.carrel.domain.replication.Latest;

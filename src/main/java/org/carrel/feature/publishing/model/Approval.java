@@ -1,6 +1,7 @@
 package org.carrel.feature.publishing.model;
 
 import org.carrel.domain.Digest;
+import org.carrel.domain.app.Variables;
 import org.carrel.domain.user.AccountId;
 
 /// Records which owner last made a choice that affects a content key. The choice counts only while that account is an

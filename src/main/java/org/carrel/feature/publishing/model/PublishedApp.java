@@ -8,6 +8,7 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Published;
+import org.carrel.domain.app.Variables;
 import org.carrel.domain.app.Visitors;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.Session;

@@ -13,6 +13,7 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
 import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.SecretValue;
+import org.carrel.domain.app.Variables;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.model.AppRecord;
@@ -22,7 +23,6 @@ import org.carrel.feature.publishing.model.Option;
 import org.carrel.feature.publishing.model.Permissions;
 import org.carrel.feature.publishing.model.PublishedApp;
 import org.carrel.feature.publishing.model.Release;
-import org.carrel.feature.publishing.model.Variables;
 
 /// Collects the facts from which `AccessPolicy` decides what an item's content key may do (ADR 114). A parameter
 /// `item` is the GUID of the key's item.

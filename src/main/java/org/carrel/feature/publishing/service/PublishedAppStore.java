@@ -23,13 +23,13 @@ import org.carrel.cluster.store.RecordType;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.cluster.store.WriteRefused;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Variables;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.publishing.accounts.ListedAccounts;
 import org.carrel.feature.publishing.model.AccountNames;
 import org.carrel.feature.publishing.model.AppAddress;
 import org.carrel.feature.publishing.model.AppRecord;
 import org.carrel.feature.publishing.model.PublishedApp;
-import org.carrel.feature.publishing.model.Variables;
 
 /// The records of published apps in the replicated store. Only gateways write the records. Agents read them in full: an
 /// agent needs an app's variables to run the app, and its permissions to admit users.

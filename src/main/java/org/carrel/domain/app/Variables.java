@@ -1,4 +1,4 @@
-package org.carrel.feature.publishing.model;
+package org.carrel.domain.app;
 
 import static org.carrel.domain.Require.require;
 
@@ -11,13 +11,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.carrel.domain.app.SecretValue;
 import org.carrel.domain.replication.Latest;
 import org.carrel.domain.replication.LegacyRevision;
 import org.carrel.domain.replication.Right;
 import org.carrel.domain.text.Message;
 
-/// The environment variables of a published app. All values are treated as secrets.
+/// The environment variables of a published app or of a user. All values are treated as secrets.
 /// @param byName the variables. A removed variable keeps its entry, so that a node that was offline cannot restore the
 ///     variable
 public record Variables(Map<String, Variable> byName) {
@@ -33,12 +32,13 @@ public record Variables(Map<String, Variable> byName) {
     private static final Pattern RESERVED_NAMES =
             Pattern.compile("CARREL_.*|HOME|TMPDIR|PATH|R_LIBS|R_PROFILE_USER|PYTHONPATH|(RETICULATE|QUARTO)_PYTHON");
 
+    private static final Message INVALID_NAME = Message.of(
+            "variable.invalid-name",
+            "a variable name can contain only letters, digits and `_`, and cannot start with a digit");
+
     public Variables {
         byName = Map.copyOf(byName);
-        for (String name : byName.keySet())
-            require(
-                    NAME.matcher(name).matches(),
-                    "a variable name can contain only letters, digits and `_`, and cannot start with a digit");
+        for (String name : byName.keySet()) require(NAME.matcher(name).matches(), INVALID_NAME);
     }
 
     /// @param present whether the variable exists. This flag is stored as a [Right], so that removing the variable
@@ -69,6 +69,10 @@ public record Variables(Map<String, Variable> byName) {
         return byName.getOrDefault(name, Variable.UNSET).value();
     }
 
+    public Instant changedAt(String name) {
+        return byName.getOrDefault(name, Variable.UNSET).setting().value().at();
+    }
+
     public SortedMap<String, SecretValue> values() {
         SortedMap<String, SecretValue> values = new TreeMap<>();
         byName.forEach((name, variable) -> variable.value().ifPresent(value -> values.put(name, value)));
@@ -97,19 +101,14 @@ public record Variables(Map<String, Variable> byName) {
     }
 
     /// @param changes the variables to set. An empty value removes the variable
-    Variables with(
+    public Variables with(
             Map<String, Optional<SecretValue>> changes,
             Instant now,
             Function<String, LegacyRevision> above,
             String by) {
         Map<String, Variable> next = new HashMap<>(byName);
         changes.forEach((name, value) -> {
-            require(
-                    value.isEmpty() || !RESERVED_NAMES.matcher(name).matches(),
-                    Message.of(
-                            "publish.reserved-variable",
-                            "the variable {name} is set by Carrel; choose another name",
-                            name));
+            require(value.isEmpty() || !RESERVED_NAMES.matcher(name).matches(), reserved(name));
             if (!value.equals(valueOf(name)))
                 next.put(name, next.getOrDefault(name, Variable.UNSET).set(value, now, above.apply(name), by));
         });
@@ -119,19 +118,33 @@ public record Variables(Map<String, Variable> byName) {
         return changed;
     }
 
+    public static Message reserved(String name) {
+        return Message.of(
+                "publish.reserved-variable", "the variable {name} is set by Carrel; choose another name", name);
+    }
+
     private void requireWithinLimits() {
         require(
                 byName.size() <= MAX_NAMES,
-                "an app can use at most " + MAX_NAMES
-                        + " different variable names. The names of removed variables count toward this limit");
+                Message.of(
+                        "variable.too-many-names",
+                        "at most {count} different variable names are allowed, including those of removed variables",
+                        MAX_NAMES));
         Map<String, SecretValue> values = values();
-        require(values.size() <= MAX_VARIABLES, "an app can have at most " + MAX_VARIABLES + " variables");
+        require(
+                values.size() <= MAX_VARIABLES,
+                Message.of(
+                        "variable.too-many", "at most {count} variables are allowed; remove one first", MAX_VARIABLES));
         int characters = 0;
         for (var one : values.entrySet()) {
-            require(one.getValue().value().indexOf('\0') < 0, "the value of " + one.getKey() + " contains a null byte");
+            require(
+                    one.getValue().value().indexOf('\0') < 0,
+                    Message.of("variable.null-byte", "the value of {name} contains a null byte", one.getKey()));
             characters += one.getKey().length() + one.getValue().value().length();
         }
-        require(characters <= MAX_TOTAL_LENGTH, "the total size of an app's variables cannot exceed 32 KiB");
+        require(
+                characters <= MAX_TOTAL_LENGTH,
+                Message.of("variable.too-large", "the total size of the variables cannot exceed 32 KiB"));
     }
 
     public Variables merged(Variables other) {

@@ -1,0 +1,108 @@
+package org.carrel.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.carrel.base.child.ChildProgram;
+import org.carrel.base.json.Json;
+import org.carrel.support.Await;
+import org.carrel.support.Needs;
+import org.carrel.support.ProgramJar;
+import org.junit.jupiter.api.Test;
+
+/// Follows a secret from one node's API into a session on another node. `EditorContractTest` has the real editors.
+@Needs(Needs.Thing.ROOT)
+class PersonalSecretsTest {
+    private static final String MARK = "sesame-" + System.nanoTime();
+    private static final String VALUE = "pa$$word ${X} it's " + MARK;
+
+    /// Responds to every request with the variable `DB`.
+    private static final String SERVER = Json.text("""
+            use IO::Socket::UNIX;
+            my ($path) = "@ARGV" =~ /--socket (\\S+)/;
+            my $server = IO::Socket::UNIX->new(Local => $path, Listen => 5);
+            while (my $client = $server->accept) {
+                while (<$client>) { last if /^\\r$/ }
+                my $body = "DB=[$ENV{DB}]";
+                printf $client "HTTP/1.0 200 OK\\r\\nContent-Length: %d\\r\\n\\r\\n%s", length $body, $body;
+            }
+            """);
+
+    private static final String APPS = """
+              editor: {kind: vscode, admins-enter: false, memory: 64M, cpu: 0.01, command: [perl, -e, %1$s, '--']}
+              viewer: {kind: web, files: true, memory: 64M, cpu: 0.01, command: [perl, -e, %1$s, '--', '--socket {socket}']}
+            """.formatted(SERVER);
+
+    @Test
+    void a_secret_reaches_only_its_owners_editor_which_stays_marked_until_it_ends() throws Exception {
+        try (LocalCluster cluster = new LocalCluster("127.0.224.", 2, _ -> "", APPS)) {
+            RunningCarrel gateway = cluster.nodes().getFirst();
+            RunningCarrel agent = cluster.nodes().getLast();
+            gateway.send("ada", "POST", "/api/v1/me/secrets/DB", Json.text(Map.of("value", VALUE)));
+            Await.until(
+                    "the other node has the secret",
+                    () -> !filesWithSecret(agent).isEmpty());
+
+            String id = startExpecting(gateway, "ada", "editor", VALUE);
+            startExpecting(gateway, "ada", "viewer", "");
+            String bens = startExpecting(gateway, "ben", "editor", "");
+
+            assertThat(ProcessHandle.allProcesses().flatMap(it -> it.info().commandLine().stream()))
+                    .noneMatch(it -> it.contains(MARK));
+            assertThat(filesWithSecret(agent)).containsExactlyInAnyOrder("personal-secrets.jsonl", "variables.0");
+            assertThat(gateway.get("ben", sharingOf(bens)).has("hasSecrets")).isFalse();
+            assertThat(share(gateway, id)).contains("Warning: this session has your personal secrets");
+
+            gateway.send("ada", "DELETE", "/api/v1/me/secrets/DB", "");
+            agent.awaitJournaled(id);
+            restartWithAdminsEntering(agent);
+            JsonNode asked = agent.json(agent.send("admin", "POST", sharingOf(id) + "/requests", "{\"role\":\"work\"}")
+                    .body());
+            assertThat(asked.path("hasSecrets").asBoolean()).as("%s", asked).isTrue();
+            assertThat(asked.get("participants")).isEmpty();
+
+            agent.send("ada", "DELETE", "/api/v1/sessions/" + id, "");
+            Await.until("no file has the secret", () -> filesWithSecret(agent).isEmpty());
+        }
+    }
+
+    private static String startExpecting(RunningCarrel gateway, String user, String app, String value)
+            throws Exception {
+        String id = gateway.startAt("n2", user, app, "default").path("id").asText();
+        assertThat(gateway.raw(user, id, "GET", "/", "")).contains("DB=[" + value + "]");
+        return id;
+    }
+
+    private static String share(RunningCarrel gateway, String id) throws Exception {
+        List<String> command = new ArrayList<>(
+                List.of("env", "CARREL_URL=" + gateway.portal(), "CARREL_TOKEN=" + gateway.token("ada")));
+        command.addAll(ProgramJar.command());
+        return gateway.commandOf(command, "share", id).output();
+    }
+
+    private static void restartWithAdminsEntering(RunningCarrel node) throws Exception {
+        node.kill9();
+        Path settings = node.state().resolve("carrel.yaml");
+        Files.writeString(settings, Files.readString(settings).replace("admins-enter: false", "admins-enter: true"));
+        node.startAgain();
+    }
+
+    private static String sharingOf(String id) {
+        return "/api/v1/sessions/" + id + "/sharing";
+    }
+
+    private static List<String> filesWithSecret(RunningCarrel node) throws Exception {
+        return ChildProgram.of(List.of("grep", "-rlsF", MARK, node.state().toString()))
+                .run(Duration.ofMinutes(1))
+                .output()
+                .lines()
+                .map(path -> Path.of(path).getFileName().toString())
+                .toList();
+    }
+}
