@@ -11,6 +11,7 @@ import org.carrel.auth.identity.Identities;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
 import org.carrel.base.LoopFailures;
+import org.carrel.base.Threads;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.trust.ClusterKey;
@@ -138,11 +139,20 @@ public final class Server implements AutoCloseable {
             if (cluster.peering.isPresent())
                 membership = Optional.of(closer.add(ClusterMembership.open(cluster.peering.get(), node, sessions)));
             node.revisions.confirmStart();
+            if (!agent().adoptedJobs().isEmpty()) resumeJobs();
         } catch (IOException | RuntimeException failed) {
             unclaimed.forEach(ListeningSocket::close);
             close();
             throw failed;
         }
+    }
+
+    private void resumeJobs() {
+        Thread resuming = Threads.start("resume-jobs", () -> {
+            awaitSharedState();
+            agent().resumeJobs(sessions.homes);
+        });
+        closer.add(resuming::interrupt);
     }
 
     private Placements placements() {

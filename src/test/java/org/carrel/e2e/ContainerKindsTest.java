@@ -2,6 +2,8 @@ package org.carrel.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import org.carrel.support.Await;
@@ -77,6 +79,25 @@ class ContainerKindsTest {
         }
         assertThat(engine.docker("inspect", "--format={{json .State}}", "carrel-" + id))
                 .doesNotContain("Health");
+    }
+
+    @Test
+    void a_job_runs_in_the_image_and_keeps_its_status_if_it_ends_while_carrel_is_down() throws Exception {
+        assertThat(RunningJob.start(carrel, "rstudio", "Rscript -e 'quit(status = 4)'")
+                        .awaitExit())
+                .isEqualTo(4);
+        RunningJob job =
+                RunningJob.start(carrel, "notebook", "pwd; until [ -e go ]; do sleep 0.1; done; echo $ENTERED; exit 7");
+        carrel.awaitState("ada", job.id(), "ready");
+        Path home = Path.of(job.awaitOutput());
+
+        carrel.kill9();
+        Files.createFile(home.resolve("go"));
+        engine.docker("wait", "carrel-" + job.id());
+        carrel.startAgain();
+
+        assertThat(job.awaitExit()).isEqualTo(7);
+        assertThat(job.log()).endsWith("yes\n");
     }
 
     @Test

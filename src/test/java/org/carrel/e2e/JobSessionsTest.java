@@ -51,6 +51,8 @@ class JobSessionsTest {
 
     @Test
     void a_job_that_ends_while_carrel_is_down_keeps_its_status_and_is_not_repeated() throws Exception {
+        Map<String, ?> oldRequest = Map.of("app", "lab", "ticket", "last-week", "command", List.of("true"));
+        String old = RunningJob.start(carrel, oldRequest).id();
         Map<String, ?> request = Map.of(
                 "app",
                 "lab",
@@ -64,7 +66,16 @@ class JobSessionsTest {
         assertThat(running.at("/job/timeLimitSeconds").asInt()).isEqualTo(86_400);
         Path home = Path.of(job.awaitOutput());
 
+        Await.until(
+                "the history has the old job",
+                Duration.ofMinutes(1),
+                () -> carrel.get("ada", "/api/v1/history?jobs=true")
+                        .findValuesAsText("id")
+                        .contains(old));
         carrel.kill9();
+        // A record expires some minutes after its job has ended.
+        Files.move(
+                carrel.state().resolve("n/agent/journal/" + old), carrel.state().resolve("expired"));
         Files.createFile(home.resolve("go"));
         Await.until(
                 "the job has exited",
@@ -76,6 +87,9 @@ class JobSessionsTest {
         var repeated = carrel.send("ada", "POST", "/api/v1/jobs", Json.text(request));
         assertThat(repeated.statusCode()).isEqualTo(200);
         assertThat(repeated.body()).contains(job.id());
+        assertThat(carrel.send("ada", "POST", "/api/v1/jobs", Json.text(oldRequest))
+                        .body())
+                .contains(old);
         assertThat(home.resolve("runs")).hasContent("run");
         assertThat(carrel.get("ada", "/api/v1/history?jobs=true").findValuesAsText("exitStatus"))
                 .contains("7");

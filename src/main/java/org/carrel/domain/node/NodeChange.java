@@ -55,6 +55,7 @@ final class NodeChange {
             case NodeEvent.Query ask -> answer = query(ask);
             case NodeEvent.Reserve reserve -> answer = reserve(reserve);
             case NodeEvent.Withdraw withdraw -> answer = withdraw(withdraw);
+            case NodeEvent.Resumed(var id, var app) -> sessions.onResumed(id, app);
             case NodeEvent.Fetching(var id, var percent) -> sessions.fetching(id, percent);
             case NodeEvent.AwaitsFiles(var id, var still) -> sessions.awaitsFiles(id, still);
             case NodeEvent.Queued(var id, var status) -> sessions.onQueued(id, status);

@@ -158,6 +158,9 @@ public sealed interface NodeEvent {
     /// The first request has arrived for a session that a course started early.
     record Opened(SessionId id) implements NodeEvent {}
 
+    /// Supplies the app of a job that was adopted in the start queue.
+    record Resumed(SessionId id, App app) implements NodeEvent {}
+
     /// Stops a warm or unopened session, unless a user has claimed it in the meantime.
     record Retire(SessionId id, End reason) implements NodeEvent {
         /// A request to stop a session for this reason only retires it, because the sender's view may be outdated.

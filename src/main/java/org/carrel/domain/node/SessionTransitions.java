@@ -186,6 +186,12 @@ final class SessionTransitions {
         put(new Entry(opened, entry.startTimeout(), entry.app(), Optional.empty()));
     }
 
+    void onResumed(SessionId id, App app) {
+        Entry entry = entries.get(id);
+        if (entry != null && entry.state() instanceof Reserved)
+            put(new Entry(entry.session(), app.startTimeout(), Optional.of(app), Optional.empty()));
+    }
+
     void stopUnopened() {
         for (Entry entry : entries.in(Group.UNSTEADY))
             if (entry.session().isUnopened()) stop(entry.session().id(), NOT_OPENED);

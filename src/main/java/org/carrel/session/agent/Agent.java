@@ -52,6 +52,7 @@ import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher;
 import org.carrel.launch.StartupFiles;
+import org.carrel.session.Homes;
 import org.carrel.session.Progress;
 import org.carrel.session.ProgressFeed;
 import org.carrel.session.Reservations;
@@ -310,6 +311,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         }
         Optional<Session> session = sessionFrom(eventLoop.request(new NodeEvent.Stop(id, reason)));
         // The caller will not repeat a confirmed request, so it must survive a crash.
+        session.filter(Session::isJob).ifPresent(agentContext.queuedJobs()::cancel);
         session.map(Session::state)
                 .filter(SessionState::isLive)
                 .ifPresent(state -> agentContext.recordStop(
@@ -441,6 +443,11 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     /// Stops extending the idle timeout for users who have no weekly hours left.
     public void enforce(WeeklyHours hours) {
         sessionMonitor.follow(hours);
+    }
+
+    /// Starts the jobs that were still queued when Carrel stopped. Call this once the apps and homes are available.
+    public void resumeJobs(Homes homes) throws InterruptedException {
+        for (Session job : adoptedJobs) newSessions.resume(job, homes);
     }
 
     /// Starts maintaining warm sessions.

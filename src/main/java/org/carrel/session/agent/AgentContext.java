@@ -222,6 +222,10 @@ record AgentContext(
         return new Suspensions(this);
     }
 
+    QueuedJobs queuedJobs() {
+        return new QueuedJobs(this);
+    }
+
     WorkloadEnds ends() {
         return new WorkloadEnds(this);
     }

@@ -159,7 +159,10 @@ final class SessionAdoption {
                     record.end().orElse(End.Lost.because(Message.of("end.unknown", "the cause is unknown"))),
                     record.endedAt().get());
         Optional<Handle> handle = record.handle();
-        if (handle.isEmpty() && record.isJob()) return endedState(record, JOB_INTERRUPTED);
+        if (handle.isEmpty() && record.isJob())
+            return agentContext.queuedJobs().contains(record)
+                    ? new SessionState.Reserved(now.plus(agentContext.settings().reservationTimeout()), 0)
+                    : endedState(record, JOB_INTERRUPTED);
         if (handle.isEmpty())
             return endedState(
                     record,

@@ -295,6 +295,7 @@ final class SessionMonitor implements AutoCloseable {
     }
 
     private boolean isWorking(SampleTarget target) {
+        if (target.session().isJob()) return true;
         KindDriver driver = agentContext.kinds().get(target.session().kind());
         if (driver == null) return false;
         try {

@@ -1,6 +1,8 @@
 package org.carrel.session.agent;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.carrel.auth.identity.UserStatuses;
@@ -17,14 +19,17 @@ import org.carrel.domain.node.NodeAnswer;
 import org.carrel.domain.node.NodeEvent;
 import org.carrel.domain.node.NodeLoad;
 import org.carrel.domain.placement.PlacementCall;
+import org.carrel.domain.session.End;
 import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.ServiceKeys;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.session.SessionState;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
 import org.carrel.domain.user.Visitor;
+import org.carrel.session.Homes;
 import org.carrel.session.StartResult;
 import org.carrel.session.kind.JobPlan;
 import org.carrel.session.kind.KindDriver;
@@ -41,6 +46,7 @@ record SessionReserver(
         GuestMonitor guests,
         SessionMonitor sessionMonitor,
         WarmSessionSupervisor warmSupervisor) {
+    private static final Duration HOME_CHECK_PAUSE = Duration.ofSeconds(1);
     static final Message BUSY =
             Message.of("start.busy", "the request timed out because this server is busy; try again in a moment");
 
@@ -232,10 +238,36 @@ record SessionReserver(
                 .orElseGet(() -> new StartResult.Impossible(BUSY));
     }
 
+    /// Repeats the checks for a job that was queued before a restart, and lets the job start. The job's reservation
+    /// expires if its home is not checked in time.
+    void resume(Session job, Homes homes) throws InterruptedException {
+        while (isReserved(job) && !homes.awaitChecked(job.key())) Thread.sleep(HOME_CHECK_PAUSE);
+        if (!isReserved(job) || users.isOwnerGone(job)) return;
+        Optional<AppCatalog.Entry> entry = appCatalog.find(job.key());
+        Optional<Message> problem = findProblem(job.key(), entry, job.chosen()).or(() -> homes.homeProblem(job.key()));
+        if (problem.isPresent()) {
+            eventLoop.send(new NodeEvent.Stop(job.id(), new End.Failed(problem.get(), List.of())));
+            return;
+        }
+        App app = entry.orElseThrow().app().withSelection(job.chosen());
+        sessionApps.recordStart(job, app);
+        eventLoop.send(new NodeEvent.Resumed(job.id(), agentContext.withLocalGuarantees(app)));
+    }
+
+    private boolean isReserved(Session session) {
+        return viewPublisher
+                .current()
+                .session(session.id())
+                .filter(it -> it.state() instanceof SessionState.Reserved)
+                .isPresent();
+    }
+
     private Optional<NodeAnswer> requestSession(App app, NodeEvent event) throws InterruptedException {
         Optional<NodeAnswer> answer = eventLoop.request(event);
-        if (answer.isPresent() && answer.get() instanceof NodeAnswer.Granted(var session))
+        if (answer.isPresent() && answer.get() instanceof NodeAnswer.Granted(var session)) {
             sessionApps.recordStart(session, app);
+            if (session.isJob()) agentContext.queuedJobs().add(session);
+        }
         return answer;
     }
 

@@ -193,6 +193,7 @@ record SessionShutdown(AgentContext agentContext) {
 
     /// Removes the session's sockets, temporary files and stray processes, and records its end on disk.
     void clean(Session session) {
+        if (session.isJob()) agentContext.queuedJobs().cancel(session);
         SessionId id = session.id();
         Optional<SessionRuntime> sessionRuntime = agentContext.runtimeOf(id);
         Optional<SessionRecord> record = sessionRuntime.map(SessionRuntime::record);

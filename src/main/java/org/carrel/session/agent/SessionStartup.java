@@ -176,9 +176,7 @@ final class SessionStartup {
             SessionRecord record = initialRecord(session, app, endpoint, secret, signOn, plan);
             Optional<EngineWorkloads> engine = launcher.capability(EngineWorkloads.class);
             if (engine.isPresent()) record = record.launched(engine.get().handleOf(id));
-            agentContext.journal().write(record);
-            agentContext.disk().recordSuccess();
-            SessionRuntime runtime = new SessionRuntime(record, agentContext.now());
+            SessionRuntime runtime = recordIntent(session, record);
             if (engine.isPresent()) runtime.recordQueued();
             agentContext.runtimes().put(id, runtime);
             agentContext.saveStopReason(id);
@@ -237,6 +235,15 @@ final class SessionStartup {
         } catch (IOException failed) {
             throw new LaunchException(String.valueOf(failed.getMessage()), failed);
         }
+    }
+
+    private SessionRuntime recordIntent(Session session, SessionRecord record) throws IOException {
+        SessionRuntime runtime = session.isJob()
+                ? agentContext.queuedJobs().remove(session)
+                : new SessionRuntime(record, agentContext.now());
+        runtime.change(_ -> record, agentContext.journal()::write);
+        agentContext.disk().recordSuccess();
+        return runtime;
     }
 
     private Message explainWriteFailure(IOException failure) {

@@ -234,7 +234,8 @@ public final class Placements implements Starts, AutoCloseable {
         if (start.waits())
             return new StartResult.Waiting(
                     placementStage, STATUS_INTERVAL, estimateWait(placementStage, placement.request()));
-        placement.submit(new PlacementEvent.Cancel());
+        // Canceling would stop a job halfway if only the response was lost, and would use up the job's ticket.
+        placement.submit(request.isJob() ? new PlacementEvent.Leave() : new PlacementEvent.Cancel());
         // The placement may have succeeded before it was canceled.
         if (placement.awaitResult(TIMEOUT, false) instanceof PlacementStage.Finished(var placementOutcome)
                 && placementOutcome instanceof PlacementOutcome.Placed) return toStartResult(placementOutcome);

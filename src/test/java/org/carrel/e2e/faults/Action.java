@@ -82,6 +82,8 @@ enum Action {
     DELETE_ASSIGNMENT(1, (it, at) -> it.assignments.delete(at), "deleteAssignment"),
     DELETE_COURSE_FILES(1, (it, at) -> it.assignments.deleteUnusedFiles(at), "deleteCourseFiles"),
 
+    START_JOB(3, (it, at) -> it.jobs.start(at, it.pick.user(at)), "startJob"),
+    REPEAT_JOB(3, (it, at) -> it.jobs.repeat(at), "startJob"),
     START_LONG_SESSION(6, (it, at) -> it.longSessions.start(at), "startSession"),
     RENAME_APPS(2, (it, at) -> it.settings.renameApps(at), "carrel apply", "applyRevision", "uploadRevisionFile"),
     EXCLUDE_STAFF(1, (it, at) -> it.settings.changeAudience(at, false), "carrel apply"),

@@ -3,6 +3,7 @@ package org.carrel.e2e.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.carrel.e2e.faults.Model.App;
+import org.carrel.support.Await;
 import org.carrel.support.Needs;
 import org.carrel.support.Needs.Thing;
 import org.carrel.support.tier.LongScenario;
@@ -57,6 +59,45 @@ class MixedVersionsTest {
             for (App app : model.appsAt(first)) opensOnEveryNode(app, app.owner());
             checks.replicas();
             assertThat(checks.violations()).isEmpty();
+        }
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void jobs_run_only_on_upgraded_nodes_and_older_nodes_can_stop_them(@TempDir Path directory) throws Exception {
+        try (Cluster opened = new Cluster(directory)) {
+            opened.start(List.of(System.getProperty("carrel.from") + "/carrel"), Jobs.APP);
+            Gateway newer = opened.gateways.getFirst();
+            Gateway older = opened.gateways.getLast();
+            newer.node().upgrade();
+            opened.awaitAllUp();
+            List<String> command = List.of("sleep", "600");
+
+            assertThat(newer.withAdminToken(
+                                    "POST",
+                                    "jobs",
+                                    Map.of("app", "batch", "command", command, "node", older.toString()))
+                            .body())
+                    .contains("without jobs");
+            var job = newer.withAdminToken("POST", "jobs", Map.of("app", "batch", "command", command))
+                    .require()
+                    .json();
+            assertThat(job.get("node").asText()).isEqualTo(newer.toString());
+
+            String path = "sessions/" + job.get("id").asText();
+            Await.until(
+                    "the older node shows the job",
+                    Duration.ofMinutes(1),
+                    () -> older.get(older.adminToken(), path)
+                            .json()
+                            .path("state")
+                            .asText()
+                            .equals("ready"));
+            older.withAdminToken("DELETE", path, Map.of()).require();
+            Await.until(
+                    "the older node lists the ended job",
+                    Duration.ofMinutes(1),
+                    () -> older.show("history").findValuesAsText("kind").contains("job"));
         }
     }
 

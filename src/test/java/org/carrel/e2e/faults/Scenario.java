@@ -32,6 +32,7 @@ final class Scenario {
     final Users users;
     final ResetLinks resetLinks;
     final Grants grants;
+    final Jobs jobs;
     final Departures departures;
     final Homes homes;
     final SlowUploads uploads;
@@ -54,6 +55,7 @@ final class Scenario {
         users = new Users(model, pick);
         resetLinks = new ResetLinks(cluster, model, pick);
         grants = new Grants(cluster, model, pick);
+        jobs = new Jobs(cluster, model, pick);
         departures = new Departures(cluster, model, pick);
         homes = new Homes(model, pick);
         uploads = new SlowUploads(homes);
@@ -72,7 +74,7 @@ final class Scenario {
         Gateway at = anyGateway();
         checks.retry(() -> content.create(at));
         checks.retry(() -> content.publishScript(at));
-        repeat(at, 4, Action.ADD_USER, Action.WRITE_FILE, Action.START_LONG_SESSION);
+        repeat(at, 4, Action.ADD_USER, Action.WRITE_FILE, Action.START_LONG_SESSION, Action.START_JOB);
         repeat(at, 1, Action.UPLOAD_FOLDER, Action.WRITE_PIN, Action.SET_SCHEDULE, Action.PUBLISH, Action.PLAN_COURSE);
         repeat(at, 2, Action.ENROLL, Action.CHANGE_AUDIENCE);
         repeat(at, 1, Action.HAND_OUT, Action.COLLECT);
@@ -147,6 +149,7 @@ final class Scenario {
     /// Users cannot read the replicas of group folders and archives, so these get one whole round to be replicated.
     private void forgetUnreplicatedData() {
         model.forgetUnreplicatedFiles();
+        jobs.forgetTickets();
         folders.forgetFilesSince(model.round - 1);
         for (Assignment assignment : assignments.current()) assignment.forgetArchivesSince(model.round - 1);
     }
@@ -169,6 +172,7 @@ final class Scenario {
                 content::returnedVersions,
                 grants::wrongGrants,
                 resetLinks::returnedLinks,
+                jobs::repeatedRuns,
                 folders::stoppedSessions,
                 () -> longSessions.staleRights(cluster.gateways));
         courses.settle();

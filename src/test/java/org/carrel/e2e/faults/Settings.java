@@ -36,6 +36,7 @@ final class Settings {
             return app(notesApp(), "files: true")
                     + app(OPEN_APP, "files: false")
                     + "  %s: {kind: vscode, command: [/bin/true], groups: [admin]}\n".formatted(EDITOR_APP)
+                    + Jobs.APP
                     + app(restrictedApp(), "groups: [" + (admitsStaff ? Account.STAFF : "board") + "]")
                     + Cluster.MAIL_SETTINGS
                     + """

@@ -14,6 +14,7 @@ import org.carrel.domain.kind.ProxyRules;
 import org.carrel.domain.user.Owner;
 import org.carrel.launch.Launcher.EndpointType;
 import org.carrel.launch.Signal;
+import org.carrel.session.kind.EditorTerminal;
 import org.carrel.session.kind.KindDriver;
 import org.carrel.session.kind.StateFiles;
 
@@ -62,6 +63,11 @@ final class FakeKind implements KindDriver {
                 Map.of("token", site.secret().value()),
                 List.of(new Header("X-Token", site.secret().value())),
                 new Probe.Get("/", 200, 399));
+    }
+
+    @Override
+    public Optional<EditorTerminal> terminal(App app) {
+        return Optional.of(new EditorTerminal(List.of(), app.command(), app.environment()));
     }
 
     @Override

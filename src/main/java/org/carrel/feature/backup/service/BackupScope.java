@@ -48,6 +48,8 @@ public final class BackupScope {
                     HomesStorage.RECORD,
                     // With these, a restored copy would remove the newer pods or jobs of the original.
                     "agent/engines",
+                    // With these, a restored copy would run a job again.
+                    "agent/queued-jobs",
                     // These are not part of the cluster's state.
                     "{store/store,settings/settings}" + FilesRestore.SUFFIX_START + "*",
                     "demo",
