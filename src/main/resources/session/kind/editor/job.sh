@@ -10,7 +10,8 @@ find_directory() (
         path=$(command -v -- "$program") || continue
         # The Python of a virtual environment is a link that leads out of the environment.
         case ${path##*/} in python*) ;; *) path=$(readlink -f "$path") ;; esac
-        exec dirname "$path"
+        dirname "$path"
+        return
     done
     return 1
 )

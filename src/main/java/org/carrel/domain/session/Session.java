@@ -138,6 +138,13 @@ public record Session(
         return job().isPresent();
     }
 
+    /// Returns the status of a job that has ended by itself. A short job does so without ever being ready.
+    public Optional<Integer> jobExitStatus() {
+        return isJob() && state instanceof SessionState.Ended(End.Exited exited, var _)
+                ? Optional.of(exited.status())
+                : Optional.empty();
+    }
+
     /// Returns whether a course started this session for its owner, who has not opened it.
     public boolean isUnopened() {
         return chosen.isEarlyStart();

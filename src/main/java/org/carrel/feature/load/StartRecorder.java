@@ -9,7 +9,6 @@ import org.carrel.base.Threads;
 import org.carrel.base.http.Feed;
 import org.carrel.cluster.view.View;
 import org.carrel.cluster.view.Views;
-import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionState;
@@ -64,7 +63,7 @@ final class StartRecorder {
                 yield true;
             }
             case SessionState.Ended ended -> {
-                boolean hasRun = granted.isJob() && ended.end() instanceof End.Exited;
+                boolean hasRun = session.get().jobExitStatus().isPresent();
                 if (ended.end().isFault() && !hasRun) store.add(clock.instant(), Metric.FAILED_START, 1);
                 yield true;
             }

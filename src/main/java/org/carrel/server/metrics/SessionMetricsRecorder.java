@@ -68,12 +68,13 @@ public final class SessionMetricsRecorder implements AutoCloseable {
         if (first || now == before) return;
         if (before == Phase.QUEUED) leftQueue.put(session.id(), clock.instant());
         boolean wasRunning = before == Phase.RUNNING;
-        if (now == Phase.RUNNING && isOurStart(session))
+        boolean isShortJob = !wasRunning && session.jobExitStatus().isPresent();
+        if ((now == Phase.RUNNING || isShortJob) && isOurStart(session))
             metrics.started(
                     session.app(),
                     Duration.between(leftQueue.getOrDefault(session.id(), session.since()), clock.instant()));
         if (session.state() instanceof SessionState.Ended ended) {
-            if (wasRunning) metrics.ended(session.app(), ended.end());
+            if (wasRunning || isShortJob) metrics.ended(session.app(), ended.end());
             else metrics.startFailed(session.app(), ended.end());
         }
     }

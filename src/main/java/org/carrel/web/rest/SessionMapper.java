@@ -126,9 +126,7 @@ public record SessionMapper(
                 showsCommand ? job.command() : null,
                 showsCommand ? job.directory() : null,
                 job.timeLimit().toSeconds(),
-                session.state() instanceof SessionState.Ended(End.Exited exited, var _)
-                        ? (Integer) exited.status()
-                        : null);
+                orNull(session.jobExitStatus()));
     }
 
     public static @Nullable Message reasonMessage(Session session) {
