@@ -118,6 +118,9 @@ with_editors() {
     "$@" "jupyter=$CACHE/jupyterlab/bin/jupyter-lab" "vscode=$CACHE/code-server/bin/code-server"
 }
 
+# Debian 12 has no renv. The package has no compiled code, so the system's R can load it.
+need_renv() { need_conda renv --no-deps 'r-renv=1.0.7=r42*'; }
+
 # Installs marimo without its dependency loro, which serving a notebook does not need and which some mirrors lack.
 need_marimo() {
     need_conda kinds-marimo python=3.13 pip click docutils itsdangerous jedi markdown msgspec narwhals packaging psutil \

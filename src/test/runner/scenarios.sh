@@ -248,7 +248,10 @@ scenario_demo() {
 scenario_editors() { with_editors junit SecretsPageTest,EditorContractTest; }
 
 # Follow a class through several days on a server from `carrel setup`. The parameters are those of the scenario editors.
-scenario_ordinary_week() { with_editors junit OrdinaryWeekTest ${small:+origin=own}; }
+scenario_ordinary_week() { need_renv && with_editors junit OrdinaryWeekTest "renv=$CACHE/renv/lib/R/library" ${small:+origin=own}; }
+
+# Hand out, collect and return an renv project, as in ordinary-week. Supply rstudio=PATH_OF_RSERVER.
+scenario_homework() { need_renv && with_editors junit HomeworkTest "renv=$CACHE/renv/lib/R/library" ${small:+origin=own}; }
 
 # Drain a node under a real RStudio Server, move the home, and resume over TLS. Supply rstudio=PATH_OF_RSERVER.
 scenario_rstudio_drain() { need_rstudio && junit RStudioDrainTest; }

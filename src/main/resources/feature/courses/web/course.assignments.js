@@ -1,7 +1,7 @@
 // The assignments on a course's page. The staff hands out and collects, and students see what was collected from them.
 import { list, post, remove } from "./api.js";
 import { course, sections } from "./course.js";
-import { fill, h } from "./dom.js";
+import { fill, h, keep } from "./dom.js";
 import { confirm, toast } from "./frame.js";
 import { at, bytes, duration, n, t, userName } from "./words.js";
 
@@ -10,11 +10,15 @@ import { at, bytes, duration, n, t, userName } from "./words.js";
 const REFRESH_MS = course.teaches ? 3000 : 15000;
 const PATH = `/courses/${course.id}/assignments`;
 const shown = h("div");
+const forms = () => import("./assignmentform.js");
+/** @type {Map<string, import("./assignmentstudents.js").StudentTable>} the open tables, by assignment */
+const tables = new Map();
 let requests = 0;
 
-const add = course.teaches && h("button.primary", { type: "button", onclick: () => edit() }, t("work.add"));
+const add = course.teaches && h("button.primary", { type: "button", onclick: () => act(async () => (await forms()).handOut(PATH)) }, t("work.add"));
 sections.append(h("section.sheet.course", { id: "assignments" }, h("div.row.between", {}, h("h2", {}, t("work.title")), add), shown));
-act(async () => {});
+// Home links to new feedback.
+act(async () => {}).then(() => location.hash.startsWith("#feedback-") && document.getElementById(location.hash.slice(1))?.click());
 // A failed refresh is repeated, so it needs no message.
 setInterval(() => document.hidden || load().catch(() => {}), REFRESH_MS);
 
@@ -32,34 +36,70 @@ async function load() {
   const request = ++requests;
   const assignments = await list(PATH);
   if (request === requests) fill(shown, assignments.map(card), assignments.length === 0 && h("p.soft", {}, t("work.none")));
+  await Promise.all(assignments.map((/** @type {Info} */ it) => tables.get(it.id)?.load()));
 }
 
 /** @param {Info} assignment */
 function card(assignment) {
-  const { id, name, deadline, deleted } = assignment;
-  const due = deleted ? t("work.deleted") : deadline ? t("work.due", { time: at(deadline) }) : t("work.no-deadline");
+  const { id, name, deadline, deleted, extended } = assignment;
+  const due = deleted ? t("work.deleted") : deadline ? t(extended ? "work.due-extended" : "work.due", { time: at(deadline) }) : t("work.no-deadline");
   return h("article.assignment", { key: id }, h("h3", {}, name), h("p.soft", {}, due), course.teaches ? staffView(assignment) : studentView(assignment));
 }
 
 /** @param {Info} assignment */
 function staffView(assignment) {
-  const { id, name, folder, handedOut, waiting, collections } = assignment;
-  const action = (/** @type {string} */ key, /** @type {() => unknown} */ onclick) => h("button.plain", { key, type: "button", "aria-label": `${t(key)}: ${name}`, onclick }, t(key));
+  const { id, folder, start, handedOut, waiting, leftOut, returned, collections } = assignment;
+  const table = tables.get(id);
   const pending = waiting.map((/** @type {Info} */ it) => studentItem(it, h("span", { lang: "en" }, it.problem)));
   return [
-    h("p", {}, t("work.handed-out", { count: handedOut, total: handedOut + waiting.length, folder })),
-    disclosure(t("work.waiting", { count: waiting.length }), pending),
-    h("div.row", { key: "actions" }, action("work.collect", () => act(() => post(`${PATH}/${id}/collections`))), action("work.change-deadline", () => edit(assignment)), action("courses.delete", () => drop(assignment))),
+    h("p", {}, start ? t("work.scheduled", { time: at(start) }) : t("work.handed-out", { count: handedOut, total: handedOut + waiting.length, folder })),
+    h("div", { key: "notes" }, leftOutNote(leftOut), corrections(assignment), returned > 0 && h("p", {}, n("work.returned", returned)), !start && disclosure(t("work.waiting", { count: waiting.length }), pending)),
+    staffActions(assignment),
+    table && keep(table.element),
     collections.map((/** @type {Info} */ it) => collection(assignment, it)),
   ];
+}
+
+/** @param {Info} assignment */
+function staffActions(assignment) {
+  const { id, name, start } = assignment;
+  const path = `${PATH}/${id}`;
+  const action = (/** @type {string} */ key, /** @type {() => Promise<unknown>} */ work, more = {}) => h("button.plain", { key, type: "button", "aria-label": `${t(key)}: ${name}`, onclick: () => act(work), ...more }, t(key));
+  return h(
+    "div.row",
+    { key: "actions" },
+    action(tables.has(id) ? "work.hide-students" : "work.show-students", () => toggleTable(assignment), { key: "students" }),
+    !start && [action("work.collect", () => post(`${path}/collections`)), action("work.return-all", async () => (await forms()).returnFeedback(path))],
+    start && action("work.change-start", async () => (await forms()).changeTime(path, assignment, "start")),
+    action("work.change-deadline", async () => (await forms()).changeTime(path, assignment, "deadline")),
+    action("work.correct", async () => (await forms()).correct(path)),
+    action("courses.delete", () => drop(assignment), { class: "plain destructive" }),
+  );
+}
+
+/** @param {Info} assignment */
+async function toggleTable({ id, name }) {
+  const { StudentTable } = await import("./assignmentstudents.js");
+  if (!tables.delete(id)) tables.set(id, new StudentTable(`${PATH}/${id}`, name));
+}
+
+/** @param {Info} assignment */
+function corrections(assignment) {
+  return assignment.corrections?.map((/** @type {Info} */ { time, names }) => h("p", {}, t("work.corrected", { time: at(time), names: names.join(", ") })));
+}
+
+/** @param {string[]} names absent in the response of a gateway of version 0.10.0, like all newer fields */
+function leftOutNote(names = []) {
+  return names.length > 0 && h("p.hint", {}, t("work.left-out", { names: names.join(", ") }));
 }
 
 /**
  * @param {Info} assignment
  * @param {Info} collection
  */
-function collection(assignment, { id, finished, problem, storageProblem, copyProblem, collected, receipts }) {
-  const status = finished ? n("work.collected", collected, { time: at(finished) }) : problem ? [t("work.retrying"), " ", h("span", { lang: "en" }, problem)] : t("work.collecting");
+function collection(assignment, { id, finished, problem, storageProblem, copyProblem, collected, receipts, statuses = {} }) {
+  const counts = ["changed", "late", "untouched", "unknown"].filter((it) => statuses[it]).map((it) => t("work.count", { status: t(`work.status.${it}`), count: statuses[it] }));
+  const status = finished ? [h("strong", {}, counts.join(" ")), " ", n("work.collected", collected, { time: at(finished) })] : problem ? [t("work.retrying"), " ", h("span", { lang: "en" }, problem)] : t("work.collecting");
   const href = `/api/v1${PATH}/${assignment.id}/collections/${id}`;
   const download = finished && h("a.button.plain", { href, "aria-label": `${t("work.download")}: ${assignment.name}, ${at(finished)}` }, t("work.download"));
   const items = receipts.map((/** @type {Info} */ it) => studentItem(it, remarks(it.receipt)));
@@ -69,14 +109,22 @@ function collection(assignment, { id, finished, problem, storageProblem, copyPro
 }
 
 /** @param {Info} assignment */
-function studentView({ folder, handedOut, deleted, collections }) {
+function studentView(assignment) {
+  const { id, name, folder, url, appTitle, handedOut, deleted, collections, feedback = [] } = assignment;
+  const read = () => act(async () => (await import("./assignmentreader.js")).readFeedback(assignment));
+  const actions = [
+    feedback.length > 0 && h("button.primary", { key: "read", id: `feedback-${id}`, type: "button", "aria-label": `${t("work.read-feedback")}: ${name}`, onclick: read }, t("work.read-feedback")),
+    handedOut > 0 && appTitle && h("a.button.plain", { key: "open", href: url }, t("work.open", { title: appTitle })),
+  ];
   return [
     handedOut ? h("p", {}, h("a", { href: `/files?path=${encodeURIComponent(folder)}` }, folder)) : !deleted && h("p", {}, t("work.not-yet")),
     !deleted && h("p.hint", {}, t("work.notice")),
-    collections.map((/** @type {Info} */ { id, receipts: [{ receipt }] }) => {
+    h("div.row", { key: "actions" }, actions),
+    assignment.corrections?.length > 0 && h("div", { key: "corrections" }, corrections(assignment), h("p.hint", {}, t("work.corrected-what"))),
+    collections.map((/** @type {Info} */ { id, receipts: [{ receipt, leftOut }] }) => {
       const { files, names, time } = receipt;
       const items = [...names, ...(files > names.length ? [t("work.more", { count: files - names.length })] : [])].map((name) => h("li", {}, name));
-      return h("div", { key: id }, h("p", {}, n("work.receipt", files, { time: at(time), size: bytes(receipt.bytes) }), " ", remarks(receipt)), disclosure(t("work.files"), items));
+      return h("div", { key: id }, h("p", {}, n("work.receipt", files, { time: at(time), size: bytes(receipt.bytes) }), " ", remarks(receipt)), leftOutNote(leftOut), disclosure(t("work.files"), items));
     }),
   ];
 }
@@ -103,12 +151,7 @@ function disclosure(summary, items) {
   return items.length > 0 && h("details", { key: "details" }, h("summary", {}, summary), h("ul", {}, items));
 }
 
-/** @param {Info} [assignment] */
-function edit(assignment) {
-  return act(async () => (await import("./assignmentform.js")).assignmentForm(PATH, assignment));
-}
-
 /** @param {Info} assignment */
 async function drop({ id, name }) {
-  if (await confirm(t("courses.delete-title", { title: name }), t("work.delete-what"), t("courses.delete"))) await act(() => remove(`${PATH}/${id}`));
+  if (await confirm(t("courses.delete-title", { title: name }), t("work.delete-what"), t("courses.delete"))) await remove(`${PATH}/${id}`);
 }

@@ -95,7 +95,7 @@ public final class CoursesFeature implements Feature {
             serveMembers(node, running, members);
             emptyDeletedGroups(node, running, records);
             startEditors(node, running, courses, records);
-            Assignments.start(node, running, assignments, rosters);
+            Assignments.start(node, running, assignments, rosters, rosters::appsOf);
             web.addRoutes(new CourseResources(courses, web.history, mapper, members, node.audit).routes());
         };
     }

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.carrel.api.ApiClient;
 import org.carrel.api.SessionInfo;
@@ -55,7 +56,8 @@ final class ClassServer implements AutoCloseable {
         Files.writeString(
                 machine.path(SETTINGS),
                 Files.readString(Path.of("examples/carrel.yaml"))
-                        + "publishing: {cran: %1$s, pypi: %1$s}\n".formatted(REPOSITORY));
+                        + "publishing: {cran: %1$s, pypi: %1$s}\n".formatted(REPOSITORY) + "teaching: {users: ["
+                        + Homework.LECTURER + "]}\n");
         machine.run("echo 'CARREL_SESSIONS_DOMAIN=*." + DOMAIN + "' >>/etc/default/carrel");
         machine.run("carrel service install");
         machine.run("carrel setup --yes --https none --admin admin --no-cluster --install r,jupyter"
@@ -145,6 +147,19 @@ final class ClassServer implements AutoCloseable {
         Sitting sitting = Sitting.open(browser, link(editor, origin) + query, user, editor);
         assertThat(sitting.page.url()).contains(origin == Origin.OWN ? sitting.id + "." + DOMAIN : "127.0.0.1");
         return sitting;
+    }
+
+    /// Signs in with a new browser profile, and opens a page of the portal.
+    Page signIn(String user, Origin origin, String language, String path) {
+        Page page =
+                browser.newPage(new Browser.NewPageOptions().setLocale(language).setTimezoneId("UTC"));
+        page.setDefaultTimeout((double) Sitting.TIMEOUT.toMillis());
+        // Editors would load news and pictures from the internet.
+        page.route(Pattern.compile("^https://"), route -> route.abort());
+        page.navigate("http://" + origin.host + ":" + PORT + path);
+        PortalSignInSteps.submit(page, user);
+        page.waitForURL(url -> !url.contains("/sign-in"));
+        return page;
     }
 
     static String link(Editor editor, Origin origin) {

@@ -44,6 +44,10 @@ class OrdinaryWeekTest {
             server.enroll(
                     Editor.selected().stream().map(OrdinaryWeekTest::studentOf).toList());
 
+            Homework homework = new Homework(server, origin);
+            homework.handOut();
+            homework.work();
+
             day("Monday", this::startProject);
             idleSessionsStop();
             for (Editor editor : Editor.selected()) server.addCoursePackage(editor);
@@ -61,6 +65,8 @@ class OrdinaryWeekTest {
             server.reboot();
 
             day("Friday", this::continueAfterReboot);
+            homework.extendCollectAndReturn();
+            homework.readFeedback();
             assertThat(server.machine.run("carrel check")).contains("0 errors");
         }
     }

@@ -162,7 +162,7 @@ public final class Sitting implements AutoCloseable {
         });
     }
 
-    private static <T> T withScreenshots(Page page, Callable<T> step) throws Exception {
+    static <T> T withScreenshots(Page page, Callable<T> step) throws Exception {
         try {
             return step.call();
         } catch (RuntimeException | AssertionError failure) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,9 @@ final class Assignment {
     final Map<String, Account> answers = new TreeMap<>();
     /// The answers that had been saved when each collection was requested, by the collection's ID.
     final Map<String, Set<String>> collections = new TreeMap<>();
+
+    /// The students who have an extension.
+    final Set<Account> extended = new HashSet<>();
 
     /// The round in which each collection's archive was first downloaded.
     private final Map<String, Integer> downloaded = new HashMap<>();
@@ -66,13 +70,7 @@ final class Assignment {
     List<String> violations(Gateway at, Model model) throws Exception {
         List<String> violations = new ArrayList<>();
         for (Account user : model.activeAccounts())
-            if (course.student(user).isGranted()
-                    && page(at, user.validToken().orElseThrow())
-                                    .get("handedOut")
-                                    .asInt()
-                            > 0
-                    && !hasHandout(at, user))
-                violations.add("LOST: the handout " + name + ", which is listed as delivered to " + user);
+            if (course.student(user).isGranted()) violations.addAll(checkStudent(at, user));
         Set<String> unlisted = new TreeSet<>(downloaded.keySet());
         for (JsonNode collection : page(at, at.adminToken()).get("collections")) {
             String key = collection.get("id").asText();
@@ -83,6 +81,23 @@ final class Assignment {
                 violations.add("the collection " + key + " of " + name + " neither finishes nor shows a problem");
         }
         for (String key : unlisted) violations.add("LOST: the collection " + key + " of " + name);
+        return violations;
+    }
+
+    private List<String> checkStudent(Gateway at, Account student) throws Exception {
+        JsonNode own = page(at, student.validToken().orElseThrow());
+        Map<String, String> delivered = new TreeMap<>();
+        if (own.get("handedOut").asInt() > 0) delivered.put(folder + "sheet", name);
+        for (JsonNode names : own.path("corrections").findValues("names"))
+            delivered.put(folder + names.get(0).asText(), names.get(0).asText());
+        for (String feedback : own.path("feedback").findValuesAsText("folder"))
+            delivered.put(feedback + "/note", student.name);
+        List<String> violations = new ArrayList<>();
+        for (var file : delivered.entrySet())
+            if (!at.get(student, Homes.route("/content", file.getKey())).body().equals(file.getValue()))
+                violations.add("LOST: " + file.getKey() + ", which is listed as delivered to " + student);
+        if (extended.contains(student) && !own.path("extended").asBoolean(true))
+            violations.add("LOST: the extension of " + name + " for " + student);
         return violations;
     }
 
@@ -104,7 +119,9 @@ final class Assignment {
             if (!student.exists.isGranted() || !student.files.containsKey(file) || entries.containsValue(file + "\n"))
                 continue;
             // The empty columns are the replica's time and age, and the remarks.
-            if (entries.get("summary.csv").lines().anyMatch(row -> row.matches(student.name + ",.*,complete,.*,,,")))
+            if (entries.get("summary.csv")
+                    .lines()
+                    .anyMatch(row -> row.matches(student.name + ",.*,complete(,[^,]*){3},,,,.*")))
                 violations.add(archive + " lacks " + file + ", but calls the work of " + student + " complete");
         }
         return violations;

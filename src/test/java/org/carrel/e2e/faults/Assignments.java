@@ -4,17 +4,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.carrel.e2e.faults.Courses.Course;
 import org.carrel.e2e.faults.Gateway.Response;
-import org.carrel.e2e.faults.Picker.NotApplicable;
 
 /// The actions that hand out, answer and collect work.
 final class Assignments {
     private static final int MAX_PER_COURSE = 3;
     private static final int MAX_COLLECTIONS = 4;
+    private static final int MAX_SUPPLEMENTS = 4;
 
     private final Model model;
     private final Picker pick;
@@ -38,9 +39,15 @@ final class Assignments {
         Picker.onlyIf(all.stream().filter(it -> it.course == course).count() < MAX_PER_COURSE);
         String name = "Week" + model.nextNumber();
         Homes.upload(at, course.lecturer(), name + "/sheet", name);
-        Response created = at.send(
-                course.lecturer(), "POST", course.path() + "/assignments", Map.of("name", name, "folder", name));
-        all.add(new Assignment(course, created.require().json()));
+        Map<String, String> request = new HashMap<>(Map.of("name", name, "folder", name));
+        if (pick.oneIn(3))
+            request.put("start", Instant.now().plus(Duration.ofDays(1)).toString());
+        Response created = at.send(course.lecturer(), "POST", course.path() + "/assignments", request);
+        Assignment assignment = new Assignment(course, created.require().json());
+        if (request.containsKey("start"))
+            at.send(course.lecturer(), "POST", assignment.path() + "/start", Map.of())
+                    .require();
+        all.add(assignment);
         return "handed out " + name + " in " + course.id();
     }
 
@@ -56,6 +63,54 @@ final class Assignments {
     String extendDeadline(Gateway at) throws Exception {
         return setDeadline(
                 at, taught(at), Instant.now().plus(Duration.ofDays(7)).plusSeconds(model.nextNumber()));
+    }
+
+    String extendForStudent(Gateway at) throws Exception {
+        Assignment assignment = taught(at);
+        Account student = pick.user(at, it -> assignment.course.student(it).isGrantedAt(at));
+        Picker.onlyIf(assignment.page(at, at.adminToken()).has("deadline"));
+        String end = Instant.now().plus(Duration.ofDays(30)).toString();
+        at.send(
+                        assignment.course.lecturer(),
+                        "POST",
+                        assignment.path() + "/students/" + student.name + "/deadline",
+                        Map.of("deadline", end))
+                .require();
+        assignment.extended.add(student);
+        return "extended " + assignment.name + " for " + student;
+    }
+
+    String correct(Gateway at) throws Exception {
+        Assignment assignment = taught(at);
+        Picker.onlyIf(assignment.page(at, at.adminToken()).path("corrections").size() < MAX_SUPPLEMENTS);
+        String file = "erratum" + model.nextNumber();
+        Homes.upload(at, assignment.course.lecturer(), "corrections/" + file, file);
+        at.send(
+                        assignment.course.lecturer(),
+                        "POST",
+                        assignment.path() + "/corrections",
+                        Map.of("folder", "corrections/" + file))
+                .require();
+        return "corrected " + assignment.name + " with " + file;
+    }
+
+    String returnFeedback(Gateway at) throws Exception {
+        Assignment assignment = taught(at);
+        Account student = pick.user(at, it -> assignment.course.student(it).isGrantedAt(at));
+        Picker.onlyIf(assignment
+                        .page(at, student.validToken().orElseThrow())
+                        .path("feedback")
+                        .size()
+                < MAX_SUPPLEMENTS);
+        String folder = "marked" + model.nextNumber();
+        Homes.upload(at, assignment.course.lecturer(), folder + "/note", student.name);
+        at.send(
+                        assignment.course.lecturer(),
+                        "POST",
+                        assignment.path() + "/feedback",
+                        Map.of("folder", folder, "user", student.name))
+                .require();
+        return "returned " + assignment.name + " to " + student;
     }
 
     /// Collects now, or lets a deadline pass.
@@ -108,7 +163,9 @@ final class Assignments {
         return assignment.page(at, at.adminToken()).get("collections").findValuesAsText("id");
     }
 
-    private Assignment taught(Gateway at) throws NotApplicable {
-        return pick.any(all, it -> it.course.isTaughtAt(at));
+    private Assignment taught(Gateway at) throws Exception {
+        Assignment assignment = pick.any(all, it -> it.course.isTaughtAt(at));
+        Picker.onlyIf(!assignment.page(at, at.adminToken()).has("start"));
+        return assignment;
     }
 }

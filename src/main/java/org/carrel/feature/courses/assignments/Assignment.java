@@ -27,6 +27,8 @@ public record Assignment(
         boolean deleted)
         implements Edited {
     static final int MAX_COLLECTIONS = 20;
+    /// Students whose extensions end at the same time share one collection.
+    static final int MAX_COLLECTIONS_WITH_EXTENSIONS = 100;
     /// How long after its creation an assignment can be due.
     static final Duration MAX_TIME_TO_DEADLINE = Duration.ofDays(365);
     private static final Duration RETENTION = Duration.ofDays(400);
@@ -46,6 +48,11 @@ public record Assignment(
 
         HomePath studentFolder() {
             return new HomePath("Courses/" + path);
+        }
+
+        /// Feedback is stored beside the student's folder, so that it is not collected as work.
+        HomePath feedbackFolder(Supplement feedback) {
+            return new HomePath(studentFolder().value() + "-feedback/" + feedback.id());
         }
 
         String staffFolder() {

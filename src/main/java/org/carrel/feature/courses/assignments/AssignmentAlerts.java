@@ -66,7 +66,8 @@ record AssignmentAlerts(CourseStorage storage, InstantSource time) implements Al
                 && !wasDiscarded(assignment, file)) return alert(UNPROTECTED, file, "cause", problem.message());
         if (assignment.deleted()
                 || now.isAfter(finished.plus(UNREAD_NOTICE_TIME))
-                || !collection.equals(assignment.collectionsAt(now).getFirst())) return Optional.empty();
+                || DeadlineExtensions.of(storage, assignment).classCollectionsAt(now).stream()
+                        .anyMatch(it -> it.due().isAfter(collection.due()))) return Optional.empty();
         long unread = storage.rosters().students(assignment.course()).stream()
                 .flatMap(it -> storage.store().workOf(assignment, it.account()).receipt(collection).stream())
                 .filter(it -> it.outcome().equals(WorkReceipt.FAILED))

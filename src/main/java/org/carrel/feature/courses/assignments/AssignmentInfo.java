@@ -2,16 +2,21 @@ package org.carrel.feature.courses.assignments;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.carrel.feature.courses.api.CourseMember;
 import org.jspecify.annotations.Nullable;
 
 /// An assignment. The staff sees the state of all students, and a student sees only their own.
 /// @param folder the assignment's folder in each student's home directory
+/// @param deadline for a student, the deadline with their own extension
+/// @param extended whether the student has an extension
+/// @param start when the assignment will be handed out. Students do not see it until then
+/// @param url the link that opens the folder in the course's editor, or else in My files
+/// @param appTitle the title of that editor
+/// @param leftOut for the staff, the first hidden files and links that were not handed out
+/// @param corrections the corrections of the handout, oldest first
+/// @param feedback the feedback that a student has received, oldest first
+/// @param returned the number of students who have received feedback
 /// @param deleted whether the assignment was deleted. Students still see what was collected from them
 /// @param handedOut the number of students who have received the handout
 /// @param waiting the students who have not received the handout yet
@@ -25,7 +30,21 @@ public record AssignmentInfo(
         boolean deleted,
         int handedOut,
         List<WaitingStudent> waiting,
-        List<CollectionInfo> collections) {
+        List<CollectionInfo> collections,
+        boolean extended,
+        @Nullable Instant start,
+        String url,
+        @Nullable String appTitle,
+        List<String> leftOut,
+        List<CorrectionInfo> corrections,
+        List<FeedbackInfo> feedback,
+        int returned) {
+    /// @param names the first files that were corrected
+    public record CorrectionInfo(String id, Instant time, List<String> names) {}
+
+    /// @param folder the folder in the student's home directory
+    public record FeedbackInfo(Instant time, String folder) {}
+
     /// @param problem why the last attempt to hand out failed, or an empty string
     public record WaitingStudent(String user, String name, String problem) {}
 
@@ -33,7 +52,8 @@ public record AssignmentInfo(
     /// @param problem why the last attempt to collect failed, or an empty string
     /// @param storageProblem why the finished archive is not in the course's storage
     /// @param copyProblem why the finished archive has not been copied to a staff member's home
-    /// @param collected the number of students whose folder was read
+    /// @param collected the number of students whose folder was read, including those who have left since
+    /// @param statuses how many of those folders were `untouched`, `changed`, `late` or `unknown`
     /// @param receipts a student's own receipt. For the staff, the receipts that are not complete or are from a
     ///     replica
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -45,72 +65,10 @@ public record AssignmentInfo(
             @Nullable String storageProblem,
             @Nullable String copyProblem,
             int collected,
-            List<StudentReceipt> receipts) {}
+            List<StudentReceipt> receipts,
+            Map<String, Integer> statuses) {}
 
     /// A receipt with the student's user name and real name.
-    public record StudentReceipt(String user, String name, WorkReceipt receipt) {}
-
-    /// @param students the students whom the reader may see
-    static AssignmentInfo of(
-            Assignment assignment,
-            List<CourseMember> students,
-            boolean forStaff,
-            CourseStorage storage,
-            Handouts handouts,
-            Instant now) {
-        AssignmentStore store = storage.store();
-        Map<CourseMember, StudentWork> work = new LinkedHashMap<>();
-        students.forEach(student -> work.put(student, store.workOf(assignment, student.account())));
-        List<WaitingStudent> waiting = new ArrayList<>();
-        work.forEach((student, state) -> {
-            if (!handouts.isDelivered(assignment, student.account()))
-                waiting.add(new WaitingStudent(
-                        student.user().value(), student.name(), state.problem().value()));
-        });
-        List<CollectionInfo> collections = assignment.collectionsAt(now).stream()
-                .map(it -> describe(it, CourseFile.archive(assignment, it), storage, work, forStaff))
-                .filter(it -> forStaff || !it.receipts().isEmpty())
-                .toList();
-        return new AssignmentInfo(
-                assignment.id(),
-                assignment.definition().name(),
-                assignment.definition().studentFolder().value(),
-                assignment.deadline().value().time(),
-                assignment.deleted(),
-                students.size() - waiting.size(),
-                waiting,
-                collections);
-    }
-
-    private static CollectionInfo describe(
-            WorkCollection collection,
-            CourseFile archive,
-            CourseStorage storage,
-            Map<CourseMember, StudentWork> work,
-            boolean forStaff) {
-        StoredFile stored = storage.store().stateOf(archive);
-        String message = stored.problem().value().message();
-        String problem = forStaff && !message.isEmpty() ? message : null;
-        List<StudentReceipt> receipts = new ArrayList<>();
-        work.forEach((student, state) -> state.receipt(collection)
-                .filter(_ -> collection.hasArchive() && !stored.isLost())
-                .map(it -> forStaff ? it.withoutNames() : it)
-                .ifPresent(it -> receipts.add(new StudentReceipt(student.user().value(), student.name(), it))));
-        int collected = (int) receipts.stream()
-                .map(it -> it.receipt().outcome())
-                .filter(Set.of(WorkReceipt.COMPLETE, WorkReceipt.INCOMPLETE)::contains)
-                .count();
-        if (forStaff)
-            receipts.removeIf(it -> it.receipt().outcome().equals(WorkReceipt.COMPLETE)
-                    && it.receipt().replicaTime() == null);
-        return new CollectionInfo(
-                collection.id(),
-                collection.due(),
-                collection.finished(),
-                forStaff ? collection.problem() : "",
-                storage.lacks(archive) ? problem : null,
-                storage.lacks(archive) || stored.holder() != null ? null : problem,
-                collected,
-                receipts);
-    }
+    /// @param leftOut the first hidden files, links and package libraries, which were not collected
+    public record StudentReceipt(String user, String name, WorkReceipt receipt, List<String> leftOut) {}
 }

@@ -1,5 +1,6 @@
 package org.carrel.feature.courses.assignments;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -7,5 +8,10 @@ import org.jspecify.annotations.Nullable;
 /// @param name the assignment's name, of at most 80 characters
 /// @param folder the folder's path in your home directory
 /// @param deadline when to collect the students' work; by default, it is only collected on request
+/// @param start when to hand out the folder; by default, now
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record AssignmentRequest(
-        String name, String folder, @Nullable Instant deadline) {}
+        String name,
+        String folder,
+        @Nullable Instant deadline,
+        @Nullable Instant start) {}

@@ -1,48 +1,48 @@
 package org.carrel.feature.courses.assignments;
 
+import static org.carrel.feature.courses.assignments.AssignmentRequests.LIST;
+import static org.carrel.feature.courses.assignments.AssignmentRequests.NOT_FOUND;
+import static org.carrel.feature.courses.assignments.AssignmentRequests.ONE;
+import static org.carrel.feature.courses.assignments.AssignmentRequests.REFUSED;
+import static org.carrel.feature.courses.assignments.AssignmentRequests.forStaff;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
-import org.carrel.api.ApiProtocol;
 import org.carrel.base.RandomBytes;
-import org.carrel.base.audit.Audit;
-import org.carrel.base.file.WriteFault;
 import org.carrel.base.http.Answer;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.access.CourseAction;
-import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
-import org.carrel.feature.courses.api.CourseRosters;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.Route;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoints for assignments.
 record AssignmentResources(
+        AssignmentRequests requests,
         AssignmentStore store,
-        CourseRosters rosters,
-        Handouts handouts,
         CourseStorage storage,
-        NodeName node,
-        InstantSource time,
-        Audit audit) {
+        StaffFolders folders,
+        AssignmentMapper mapper,
+        InstantSource time) {
     private static final int MAX_PER_COURSE = 100;
     /// The limit that includes deleted assignments, whose records remain until they expire.
     private static final int MAX_RECORDS_PER_COURSE = 300;
     private static final int MAX_NAME_LENGTH = 80;
     private static final int ID_BYTES = 4;
-    private static final String LIST = ApiProtocol.ROOT + "/courses/{id}/assignments";
-    private static final String ONE = LIST + "/{assignment}";
-    private static final String NOT_FOUND = "the course or assignment does not exist, or you do not have access to it";
-    private static final String REFUSED =
-            "a limit was reached, the files are not available, or you are an administrator who is not on the course's staff";
+
+    /// @param start when to hand out the folder; omit this field to hand it out now
+    public record HandoutTimeRequest(@Nullable Instant start) {}
 
     List<Route> routes() {
         return List.of(
@@ -65,6 +65,10 @@ record AssignmentResources(
                         .fails(404, NOT_FOUND)
                         .fails(409, REFUSED)
                         .handledBy(this::setDeadline),
+                forStaff(Route.post(ONE + "/start", "scheduleHandout", "Change when an assignment is handed out"))
+                        .requestBody(HandoutTimeRequest.class)
+                        .answers(200, AssignmentInfo.class, "the updated assignment")
+                        .handledBy(this::setStart),
                 Route.post(ONE + "/collections", "collectWork", "Collect the students' work into an archive")
                         .requires(AccessRule.USE)
                         .answers(202, AssignmentInfo.class, "the assignment, which is collected in the background")
@@ -85,42 +89,76 @@ record AssignmentResources(
     }
 
     private Answer list(ApiCall call) {
-        String course = requireCourse(call, CourseAction.VIEW);
-        boolean teaches = rosters.allows(call.caller(), course, CourseAction.TEACH);
-        List<CourseMember> visible = rosters.students(course).stream()
-                .filter(it -> teaches || it.user().equals(call.caller().user()))
-                .toList();
-        return ApiCall.items(store.ofCourse(course).stream()
-                .map(it -> AssignmentInfo.of(it, visible, teaches, storage, handouts, time.instant()))
-                .filter(it -> !it.deleted() || (!teaches && !it.collections().isEmpty()))
+        String course = requests.requireCourse(call, CourseAction.VIEW);
+        Stream<Assignment> all = store.ofCourse(course).stream();
+        if (storage.rosters().allows(call.caller(), course, CourseAction.TEACH))
+            return ApiCall.items(
+                    all.filter(it -> !it.deleted()).map(mapper::forStaff).toList());
+        Optional<CourseMember> student =
+                requests.findStudent(course, call.caller().user());
+        return ApiCall.items(all.flatMap(it -> student.map(own -> mapper.forStudent(it, own)).stream())
+                .filter(it -> it.start() == null)
+                .filter(it -> !it.deleted()
+                        || !it.collections().isEmpty()
+                        || !it.feedback().isEmpty())
                 .toList());
     }
 
     private Answer create(ApiCall call) throws IOException, InterruptedException {
-        String course = requireCourse(call, CourseAction.TEACH);
-        AccountId author = requireStaffAccount(call, course);
+        String course = requests.requireCourse(call, CourseAction.TEACH);
+        AccountId author = requests.requireStaffAccount(call, course);
         AssignmentRequest request = call.body(AssignmentRequest.class);
         String name = Objects.requireNonNullElse(request.name(), "").strip();
         if (name.isEmpty() || name.length() > MAX_NAME_LENGTH || name.chars().anyMatch(Character::isISOControl))
-            throw call.refuse(400, "name: must be a single line of 1 to " + MAX_NAME_LENGTH + " characters");
-        requireValidDeadline(call, request.deadline(), time.instant());
+            throw call.refuse(
+                    400,
+                    Message.of(
+                            "work.invalid-name",
+                            "name: must be a single line of 1 to {count} characters",
+                            MAX_NAME_LENGTH));
+        requests.requireValidDeadline(call, request.deadline(), time.instant());
+        Instant start = request.start();
+        if (start != null) requireValidStart(call, start, request.deadline(), time.instant());
         List<Assignment> existing = store.ofCourse(course);
         if (existing.size() >= MAX_RECORDS_PER_COURSE
                 || existing.stream().filter(it -> !it.deleted()).count() >= MAX_PER_COURSE)
             throw call.refuse(
                     409,
-                    "a course can have at most " + MAX_PER_COURSE + " assignments, or " + MAX_RECORDS_PER_COURSE
-                            + " including deleted ones");
+                    Message.of(
+                            "work.many-assignments",
+                            "a course can have at most {count} assignments, or {total} including deleted ones",
+                            MAX_PER_COURSE,
+                            MAX_RECORDS_PER_COURSE));
         var definition = Assignment.Definition.of(
-                unusedId(), course, rosters.titleOf(course).orElse(""), name, author, time.instant());
-        try {
-            handouts.prepare(definition, Objects.requireNonNullElse(request.folder(), ""));
-        } catch (IllegalArgumentException invalid) {
-            throw call.refuse(400, "folder: " + invalid.getMessage());
-        } catch (IOException failed) {
-            throw call.refuse(409, "could not hand out the folder: " + failed.getMessage());
-        }
-        return respond(201, save(call, "hand-out", Assignment.of(definition, request.deadline(), node), (it, _) -> it));
+                unusedId(), course, storage.rosters().titleOf(course).orElse(""), name, author, time.instant());
+        AssignmentRequests.saveFolder(
+                call, () -> folders.saveHandout(definition, Objects.requireNonNullElse(request.folder(), "")));
+        Assignment assignment = Assignment.of(definition, request.deadline(), requests.node());
+        return respond(
+                201,
+                start == null ? save(call, "hand-out", assignment, (it, _) -> it) : schedule(call, assignment, start));
+    }
+
+    private Answer setStart(ApiCall call) throws IOException {
+        Assignment assignment = requests.requireAssignment(call);
+        requests.requireStaffAccount(call, assignment.course());
+        Instant start = call.body(HandoutTimeRequest.class).start();
+        if (store.scheduledStart(assignment).isEmpty())
+            throw call.refuse(409, Message.of("work.started", "the assignment has already been handed out"));
+        if (start != null)
+            requireValidStart(
+                    call,
+                    start,
+                    assignment.deadline().value().time(),
+                    assignment.definition().created());
+        return respond(200, schedule(call, assignment, Objects.requireNonNullElse(start, time.instant())));
+    }
+
+    private Assignment schedule(ApiCall call, Assignment assignment, Instant start) {
+        AssignmentRequests.save(() -> store.schedule(assignment, start));
+        requests.audit()
+                .note(requests.auditEntry(call, "schedule-handout", assignment).with("start", start));
+        return assignment;
     }
 
     private String unusedId() {
@@ -131,12 +169,13 @@ record AssignmentResources(
     }
 
     private Answer setDeadline(ApiCall call) throws IOException {
-        Assignment assignment = requireAssignment(call);
+        Assignment assignment = requests.requireAssignment(call);
         var deadline = new Assignment.Deadline(
-                call.body(DeadlineRequest.class).deadline(), requireStaffAccount(call, assignment.course()));
-        requireValidDeadline(call, deadline.time(), assignment.definition().created());
-        if (deadline.time() != null)
-            requireRoomForCollection(call, assignment.collections().size());
+                call.body(DeadlineRequest.class).deadline(), requests.requireStaffAccount(call, assignment.course()));
+        requests.requireValidDeadline(
+                call, deadline.time(), assignment.definition().created());
+        store.scheduledStart(assignment).ifPresent(start -> requireOrder(call, start, deadline.time()));
+        if (deadline.time() != null) requireRoomForCollection(call, assignment, Instant.MIN);
         return respond(
                 200,
                 save(
@@ -147,13 +186,13 @@ record AssignmentResources(
     }
 
     private Answer collect(ApiCall call) {
-        Assignment assignment = requireAssignment(call);
-        AccountId recipient = requireStaffAccount(call, assignment.course());
+        Assignment assignment = requests.requireStarted(call);
+        AccountId recipient = requests.requireStaffAccount(call, assignment.course());
         // A repeated click must not start a second collection.
-        if (assignment.collectionsAt(time.instant()).stream()
+        if (DeadlineExtensions.of(storage, assignment).classCollectionsAt(time.instant()).stream()
                 .anyMatch(it -> !it.hasArchive() && it.recipient().equals(recipient))) return respond(202, assignment);
         // A deadline in the future keeps its place.
-        requireRoomForCollection(call, assignment.collectionsAt(Instant.MAX).size());
+        requireRoomForCollection(call, assignment, Instant.MAX);
         WorkCollection collection = WorkCollection.pending(time.instant(), recipient);
         return respond(
                 202,
@@ -161,11 +200,9 @@ record AssignmentResources(
     }
 
     private Answer download(ApiCall call) throws InterruptedException {
-        Assignment assignment = requireAssignment(call);
-        WorkCollection collection = assignment.collectionsAt(time.instant()).stream()
-                .filter(it -> it.hasArchive() && it.id().equals(call.pathParameter("collection")))
-                .findFirst()
-                .orElseThrow(() -> call.refuse(404, "the collection does not exist or has not finished"));
+        Assignment assignment = requests.requireAssignment(call);
+        WorkCollection collection =
+                AssignmentRequests.requireCollection(call, assignment, call.pathParameter("collection"));
         try {
             InputStream archive = storage.require(CourseFile.archive(assignment, collection))
                     .open(storage.homes().files());
@@ -181,73 +218,50 @@ record AssignmentResources(
     }
 
     private Answer delete(ApiCall call) {
-        save(call, "delete-assignment", requireAssignment(call), (it, _) -> it.delete());
+        save(call, "delete-assignment", requests.requireAssignment(call), (it, _) -> it.delete());
         return Answer.empty(204);
     }
 
     private Assignment save(
             ApiCall call, String action, Assignment assignment, BiFunction<Assignment, String, Assignment> change) {
-        try {
-            Assignment changed = store.change(assignment, change);
-            recordAudit(call, action, changed);
-            return changed;
-        } catch (IOException unsaved) {
-            throw WriteFault.toUserError("could not save the assignment", unsaved);
-        }
+        AssignmentRequests.save(() -> store.change(assignment, change));
+        Assignment changed = store.find(assignment.id()).orElse(assignment);
+        recordAudit(call, action, changed);
+        return changed;
     }
 
     private Answer respond(int status, Assignment assignment) {
-        return ApiCall.json(
-                status,
-                AssignmentInfo.of(
-                        assignment, rosters.students(assignment.course()), true, storage, handouts, time.instant()));
+        return ApiCall.json(status, mapper.forStaff(assignment));
     }
 
-    private String requireCourse(ApiCall call, CourseAction action) {
-        String course = call.pathParameter("id");
-        if (!rosters.allows(call.caller(), course, action)) throw call.refuse(404, NOT_FOUND);
-        call.recheckWith(who -> rosters.allows(who, course, action));
-        return course;
+    /// A mistyped date in the past must not hand out an exam at once.
+    private void requireValidStart(ApiCall call, Instant start, @Nullable Instant deadline, Instant created) {
+        if (!start.isAfter(time.instant()) || start.isAfter(created.plus(Assignment.MAX_TIME_TO_DEADLINE)))
+            throw call.refuse(400, Message.of("work.invalid-start", "start: must be in the future, and within a year"));
+        requireOrder(call, start, deadline);
     }
 
-    private Assignment requireAssignment(ApiCall call) {
-        return store.ofCourse(requireCourse(call, CourseAction.TEACH)).stream()
-                .filter(it -> !it.deleted() && it.id().equals(call.pathParameter("assignment")))
-                .findFirst()
-                .orElseThrow(() -> call.refuse(404, NOT_FOUND));
+    private static void requireOrder(ApiCall call, Instant start, @Nullable Instant deadline) {
+        if (deadline != null && !deadline.isAfter(start))
+            throw call.refuse(400, Message.of("work.early-deadline", "the deadline must be after the handout"));
     }
 
-    private AccountId requireStaffAccount(ApiCall call, String course) {
-        return rosters.staff(course).stream()
-                .filter(it -> it.user().equals(call.caller().user()))
-                .map(CourseMember::account)
-                .findFirst()
-                .orElseThrow(() -> call.refuse(
-                        409,
-                        "handouts and archives are copied to the homes of the course's staff; join the staff first"));
-    }
-
-    private void requireValidDeadline(ApiCall call, @Nullable Instant deadline, Instant created) {
-        if (deadline != null
-                && (!deadline.isAfter(time.instant())
-                        || deadline.isAfter(created.plus(Assignment.MAX_TIME_TO_DEADLINE))))
-            throw call.refuse(400, "deadline: must be in the future, and at most a year after the handout");
-    }
-
-    private static void requireRoomForCollection(ApiCall call, int count) {
-        if (count >= Assignment.MAX_COLLECTIONS)
+    /// @param until a deadline up to this time counts as a collection
+    private void requireRoomForCollection(ApiCall call, Assignment assignment, Instant until) {
+        if (DeadlineExtensions.of(storage, assignment).classCollectionsAt(until).size() >= Assignment.MAX_COLLECTIONS)
             throw call.refuse(
                     409,
-                    "an assignment can be collected at most " + Assignment.MAX_COLLECTIONS
-                            + " times, including its deadline");
+                    Message.of(
+                            "work.many-collections",
+                            "an assignment can be collected at most {count} times, including its deadline",
+                            Assignment.MAX_COLLECTIONS));
     }
 
     private void recordAudit(ApiCall call, String action, Assignment assignment) {
-        audit.note(call.auditEntry(Audit.EventType.COURSE)
-                .with("course", assignment.course())
-                .with("change", action)
-                .with("assignment", assignment.id())
-                .with("deadline", Objects.toString(assignment.deadline().value().time(), ""))
-                .withRequest(call.head()));
+        requests.audit()
+                .note(requests.auditEntry(call, action, assignment)
+                        .with(
+                                "deadline",
+                                Objects.toString(assignment.deadline().value().time(), "")));
     }
 }

@@ -1,9 +1,14 @@
 package org.carrel.feature.courses.assignments;
 
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import org.carrel.base.AlertSource;
+import org.carrel.base.audit.Audit;
+import org.carrel.domain.app.App;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.feature.courses.api.CourseRosters;
 import org.carrel.feature.files.api.AccountFiles;
@@ -13,14 +18,39 @@ import org.carrel.feature.homes.api.Failovers;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.server.NodeContext;
 import org.carrel.server.RunningNode;
+import org.carrel.web.rest.Route;
 
-/// Connects assignments to a running node. `AssignmentResources` records what the staff requests, and
-/// `AssignmentScheduler` then runs `Handouts`, `WorkCollector` and `CourseFileSync`.
+/// Connects assignments to a running node. The `routes` record what the staff requests, and `AssignmentScheduler` then
+/// runs the `jobs`.
 public final class Assignments {
-    private Assignments() {}
+    final List<Route> routes = new ArrayList<>();
+    final List<AssignmentScheduler.Job> jobs;
+
+    /// @param apps returns the apps of a course
+    Assignments(
+            CourseStorage storage, Function<String, List<App>> apps, NodeName node, InstantSource time, Audit audit) {
+        var sync = new CourseFileSync(storage, time);
+        var baselines = new BaselineReader(storage);
+        var handouts = new Handouts(storage, time);
+        var supplements = new Supplements(storage, handouts, new Corrections(storage, baselines), time);
+        jobs = List.of(handouts, supplements, new WorkCollector(storage, sync, baselines, time, audit), sync);
+
+        var requests = new AssignmentRequests(storage.store(), storage.rosters(), node, time, audit);
+        var folders = new StaffFolders(storage, sync, baselines, time);
+        var mapper = new AssignmentMapper(storage, handouts, supplements, apps, time);
+        routes.addAll(new AssignmentResources(requests, storage.store(), storage, folders, mapper, time).routes());
+        routes.addAll(new StudentResources(requests, storage, baselines, mapper).routes());
+        routes.addAll(new SupplementResources(requests, folders).routes());
+        routes.addAll(new DeadlineResources(requests, mapper).routes());
+    }
 
     /// Does nothing in a build without access to users' files.
-    public static void start(NodeContext node, RunningNode running, AssignmentStore store, CourseRosters rosters) {
+    public static void start(
+            NodeContext node,
+            RunningNode running,
+            AssignmentStore store,
+            CourseRosters rosters,
+            Function<String, List<App>> apps) {
         Optional<AccountFiles> files = node.extensions.find(AccountFiles.class);
         if (files.isEmpty()) return;
         // The homes feature may start later than this one.
@@ -31,7 +61,6 @@ public final class Assignments {
                 rosters,
                 new HomeInspector(
                         files.get(), node.users.registry, node.extensions.require(HomeLocator.class), failovers));
-        CourseFileSync sync = new CourseFileSync(storage, node.time);
         node.extensions.provide(CollectedWork.class, () -> storage.soleHolders(node.time.instant()));
         node.extensions.provide(AlertSource.class, new AssignmentAlerts(storage, node.time));
         StorageEraser eraser = home -> {
@@ -39,15 +68,12 @@ public final class Assignments {
         };
         running.web().addRoutes(new CourseFileResources(storage, eraser, node.audit).routes());
         NodeName local = node.settings.node().name();
-        Handouts handouts = new Handouts(storage, sync, node.time);
-        WorkCollector collector = new WorkCollector(storage, sync, node.time, node.audit);
-        running.web()
-                .addRoutes(new AssignmentResources(store, rosters, handouts, storage, local, node.time, node.audit)
-                        .routes());
+        Assignments assignments = new Assignments(storage, apps, local, node.time, node.audit);
+        running.web().addRoutes(assignments.routes);
         node.closer
                 .add(new AssignmentScheduler(
                         store,
-                        List.of(handouts, collector, sync),
+                        assignments.jobs,
                         local,
                         running.cluster().gateways()::reachable,
                         Executors.newVirtualThreadPerTaskExecutor()))

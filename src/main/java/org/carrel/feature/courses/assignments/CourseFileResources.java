@@ -173,6 +173,7 @@ record CourseFileResources(CourseStorage storage, StorageEraser eraser, Audit au
     private void recordAudit(ApiCall call, String action) {
         audit.note(call.auditEntry(Audit.EventType.COURSE)
                 .with("course", call.pathParameter("id"))
+                .with("course-title", requireCourse(call).title())
                 .with("change", action)
                 .withRequest(call.head()));
     }

@@ -54,10 +54,13 @@ final class CourseFileSync implements AssignmentScheduler.Job {
     }
 
     private List<CourseFile> dueFiles(Assignment assignment) {
-        return Stream.concat(CourseFile.archives(assignment), Stream.of(CourseFile.handout(assignment.definition())))
+        Stream<CourseFile> folders = Stream.concat(
+                Stream.of(CourseFile.handout(assignment.definition())),
+                store.supplementsOf(assignment).stream().map(it -> CourseFile.supplement(assignment, it)));
+        return Stream.concat(CourseFile.archives(assignment), folders)
                 .filter(it -> retries.isDue(it.key()))
                 .filter(it -> needsCheck(it)
-                        ? !it.isHandout() || storage.isActive(assignment)
+                        ? !it.isFolder() || storage.isActive(assignment)
                         : awaitingCopy(it).isPresent() && storage.isActive(assignment))
                 .toList();
     }
@@ -69,7 +72,7 @@ final class CourseFileSync implements AssignmentScheduler.Job {
 
     private Optional<AccountId> awaitingCopy(CourseFile file) {
         StoredFile state = store.stateOf(file);
-        return file.isHandout() || state.erased() || state.holder() != null
+        return file.isFolder() || state.erased() || state.holder() != null
                 ? Optional.empty()
                 : storage.recipientOf(file);
     }
@@ -98,22 +101,22 @@ final class CourseFileSync implements AssignmentScheduler.Job {
     void copyToStorage(CourseFile file) throws IOException, InterruptedException {
         AccountId own = storage.register(file.assignment());
         HomeVersion version = homes.versionOf(own);
-        if (file.isHandout()) storeHandout(file, own);
+        if (file.isFolder()) storeFolder(file, own);
         else storeArchive(file, own);
         store.changeFile(file, (it, writer) -> it.storedIn(version).withProblem(StoredFile.Problem.NONE, writer));
         seen.add(file.key());
     }
 
-    private void storeHandout(CourseFile file, AccountId own) throws IOException, InterruptedException {
-        HomePath marker = file.assignment().handoutMarker();
+    private void storeFolder(CourseFile file, AccountId own) throws IOException, InterruptedException {
+        HomePath marker = file.marker();
         if (homes.exists(own, marker, FileSource.HOME)) return;
         // A former node returns exactly the files that the replica lacked.
         List<HomePath> returned = store.stateOf(file).stored() == null
                 ? List.of()
                 : homes.returnedCopies(own, file.path(), FileSource.HOME);
         for (HomePath copy : returned)
-            new FilePlace(own, copy, FileSource.HOME).copyHandout(homes.files(), own, file.path());
-        if (returned.isEmpty()) storage.require(file).copyHandout(homes.files(), own, file.path());
+            new FilePlace(own, copy, FileSource.HOME).copyFolder(homes.files(), file.limit(), own, file.path());
+        if (returned.isEmpty()) storage.require(file).copyFolder(homes.files(), file.limit(), own, file.path());
         homes.files().createFolder(own, marker);
     }
 

@@ -165,9 +165,9 @@ record CourseStorage(AssignmentStore store, CourseRosters rosters, HomeInspector
     private Optional<FilePlace> findInStorage(CourseFile file) throws IOException, InterruptedException {
         if (store.stateOf(file).stored() == null) return Optional.empty();
         AccountId storage = homes.storageOf(file.course());
-        if (!file.isHandout()) return findArchive(storage, file.path());
+        if (!file.isFolder()) return findArchive(storage, file.path());
         // A replica without the marker may have only a part of the handout.
-        return homes.exists(storage, file.assignment().handoutMarker(), FileSource.HOME_OR_REPLICA)
+        return homes.exists(storage, file.marker(), FileSource.HOME_OR_REPLICA)
                 ? Optional.of(new FilePlace(storage, file.path(), FileSource.HOME_OR_REPLICA))
                 : Optional.empty();
     }
@@ -178,7 +178,7 @@ record CourseStorage(AssignmentStore store, CourseRosters rosters, HomeInspector
         if (holder.isEmpty() && store.stateOf(file).stored() != null) return Optional.empty();
         AccountId account = holder.orElseThrow(
                 () -> new IOException("the only copy is in the files of the removed user " + original.originalName()));
-        if (!file.isHandout()) return findArchive(account, file.path());
+        if (!file.isFolder()) return findArchive(account, file.path());
         // The holder can change this copy, and must not reach the students with it after leaving the staff.
         if (rosters.staff(file.course()).stream().noneMatch(it -> it.account().equals(account)))
             throw new IOException("the handout's author has left the course's staff");

@@ -4,19 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.carrel.cluster.store.WriteRefused;
-import org.carrel.domain.Require;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.courses.api.CourseMember;
 import org.carrel.feature.courses.api.CourseRosters;
 import org.carrel.feature.files.api.AccountFiles;
-import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileSource;
-import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
 
 /// Copies an assignment's handout to each student who has not received it, or has lost it in a failover.
@@ -29,58 +27,20 @@ final class Handouts implements AssignmentScheduler.Job {
     private final AssignmentStore store;
     private final CourseRosters rosters;
     private final CourseStorage storage;
-    private final CourseFileSync sync;
     private final HomeInspector homes;
     private final AccountFiles files;
     private final RetrySchedule retries;
     private final InstantSource time;
     private final Map<String, Instant> nextRecheck = new ConcurrentHashMap<>();
 
-    Handouts(CourseStorage storage, CourseFileSync sync, InstantSource time) {
+    Handouts(CourseStorage storage, InstantSource time) {
         this.storage = storage;
-        this.sync = sync;
         this.time = time;
         store = storage.store();
         rosters = storage.rosters();
         homes = storage.homes();
         files = homes.files();
         retries = new RetrySchedule(time);
-    }
-
-    /// Saves a copy of the author's folder, so that late students do not get what the author adds later, such as
-    /// solutions.
-    /// @throws IllegalArgumentException if the folder cannot be handed out
-    void prepare(Assignment.Definition assignment, String typedPath) throws IOException, InterruptedException {
-        String folder = typedPath.strip().replaceAll("^~?/|/$", "");
-        Require.require(
-                !folder.isEmpty() && !assignment.handoutFolder().value().startsWith(folder + "/"),
-                "choose a folder that contains only the files to hand out");
-        try (FileTree tree = files.readTree(assignment.author(), new HomePath(folder), FileSource.HOME)) {
-            SelectedEntries entries =
-                    new SelectedEntries(tree, FilePlace.MAX_HANDOUT_ENTRIES, FilePlace.MAX_HANDOUT_BYTES);
-            // Check the limits before anything is written.
-            while (!entries.isOverLimit() && entries.next().isPresent()) {}
-            Require.require(
-                    !entries.isOverLimit(),
-                    "a handout can have at most " + FilePlace.MAX_HANDOUT_ENTRIES + " files and folders and "
-                            + (FilePlace.MAX_HANDOUT_BYTES >> 20) + " MiB");
-        } catch (FileFailure failed) {
-            if (failed.reason() != FileFailure.Reason.NOT_FOUND) throw failed;
-            throw new IllegalArgumentException("there is no such folder in your files", failed);
-        }
-        new FilePlace(assignment.author(), new HomePath(folder), FileSource.HOME)
-                .copyHandout(files, assignment.author(), assignment.handoutFolder());
-        try {
-            sync.copyToStorage(CourseFile.handout(assignment));
-        } catch (FileFailure failed) {
-            // Other failures may pass. Until then, the students get the author's copy.
-            if (failed.reason() != FileFailure.Reason.OVER_QUOTA) return;
-            HomePath unused = new HomePath(assignment.staffFolder());
-            for (AccountId home : List.of(assignment.author(), homes.storageOf(assignment.course())))
-                if (homes.exists(home, unused, FileSource.HOME)) files.delete(home, unused);
-            throw new IOException(
-                    "this would exceed the course's disk quota; ask an administrator to raise it", failed);
-        }
     }
 
     @Override
@@ -90,6 +50,8 @@ final class Handouts implements AssignmentScheduler.Job {
 
     @Override
     public boolean isDue(Assignment assignment) {
+        Optional<Instant> start = store.scheduledStart(assignment);
+        if (start.isPresent()) return !assignment.deleted() && !start.get().isAfter(time.instant());
         return !assignment.deleted()
                 && (isRecheckDue(assignment)
                         || rosters.students(assignment.course()).stream().anyMatch(it -> isDue(assignment, it)));
@@ -97,6 +59,11 @@ final class Handouts implements AssignmentScheduler.Job {
 
     @Override
     public void run(Assignment assignment) throws IOException, InterruptedException {
+        if (store.scheduledStart(assignment).isPresent()) {
+            // The start may have been postponed while this job was waiting.
+            if (!isDue(assignment)) return;
+            store.start(assignment);
+        }
         for (CourseMember student : rosters.students(assignment.course()))
             if (!store.isDeleted(assignment)
                     && isDue(assignment, student)
@@ -167,17 +134,28 @@ final class Handouts implements AssignmentScheduler.Job {
         boolean isSettled = earlier.isEmpty() && assignment.isCollected();
         long added = wasSent && (isSettled || homes.exists(student, evidence, FileSource.HOME))
                 ? 0
-                : storage.require(CourseFile.handout(definition))
-                        .copyHandout(files, student, definition.studentFolder())
-                        .files();
-        try {
-            files.createFolder(student, definition.handoutMarker());
-        } catch (FileFailure failed) {
-            // The marker exists, or the student has prevented it. At worst, a deleted file is handed out again.
-            if (failed.reason() == FileFailure.Reason.UNAVAILABLE) throw failed;
-        }
+                : copy(assignment, student);
+        homes.createMarker(student, definition.handoutMarker());
         HomeVersion version = before.equals(HomeVersion.NONE) ? homes.versionOf(student) : before;
         HomeVersion first = wasSent ? earlier.map(Delivery::first).orElse(HomeVersion.NONE) : version;
         return new Delivery(definition.expires(), first, version, wasSent && added > 0);
+    }
+
+    /// Copies the newest version of each file first, which then keeps its name.
+    /// @return the number of files that were added
+    private long copy(Assignment assignment, AccountId student) throws IOException, InterruptedException {
+        List<FilePlace> sources =
+                new ArrayList<>(List.of(storage.require(CourseFile.handout(assignment.definition()))));
+        for (Supplement correction : store.correctionsOf(assignment))
+            storage.find(CourseFile.supplement(assignment, correction)).ifPresent(sources::add);
+        long added = 0;
+        for (FilePlace source : sources.reversed())
+            added += source.copyFolder(
+                            files,
+                            FolderLimit.HANDOUT,
+                            student,
+                            assignment.definition().studentFolder())
+                    .files();
+        return added;
     }
 }

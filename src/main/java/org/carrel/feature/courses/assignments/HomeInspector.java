@@ -70,6 +70,16 @@ record HomeInspector(AccountFiles files, Accounts accounts, HomeLocator locator,
         }
     }
 
+    /// Records in a student's home that a folder has arrived.
+    void createMarker(AccountId student, HomePath marker) throws IOException, InterruptedException {
+        try {
+            files.createFolder(student, marker);
+        } catch (FileFailure failed) {
+            // The marker exists, or the student has prevented it. At worst, a deleted file is handed out again.
+            if (failed.reason() == FileFailure.Reason.UNAVAILABLE) throw failed;
+        }
+    }
+
     /// Returns the path itself if it exists, and otherwise a copy that came from a former home.
     Optional<HomePath> find(AccountId account, HomePath path, FileSource source)
             throws IOException, InterruptedException {

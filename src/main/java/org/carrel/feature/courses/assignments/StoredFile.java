@@ -2,6 +2,7 @@ package org.carrel.feature.courses.assignments;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.carrel.domain.replication.Latest;
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// @param stored the newest version of the course's storage that had the file, or null if none has had it
 /// @param holder the staff member whose home got a copy, or null
 /// @param erased whether an administrator has deleted the file permanently
+/// @param leftOut the first hidden files and links that the author's folder had
 public record StoredFile(
         Instant expires,
         @Nullable HomeVersion stored,
         @Nullable AccountId holder,
         boolean erased,
-        Latest<Problem> problem) {
+        Latest<Problem> problem,
+        Latest<List<String>> leftOut) {
     /// @param message why the last attempt to copy the file failed, or an empty string
     /// @param isMissing whether every place was searched without finding the file
     public record Problem(String message, boolean isMissing) {
@@ -25,7 +28,7 @@ public record StoredFile(
     }
 
     static StoredFile unknown(Instant expires) {
-        return new StoredFile(expires, null, null, false, Latest.initial(Problem.NONE));
+        return new StoredFile(expires, null, null, false, Latest.initial(Problem.NONE), Latest.initial(List.of()));
     }
 
     boolean isIn(HomeVersion storage) {
@@ -38,19 +41,23 @@ public record StoredFile(
     }
 
     StoredFile storedIn(HomeVersion storage) {
-        return new StoredFile(expires, storage, holder, erased, problem);
+        return new StoredFile(expires, storage, holder, erased, problem, leftOut);
     }
 
     StoredFile heldBy(AccountId account) {
-        return new StoredFile(expires, stored, account, erased, problem);
+        return new StoredFile(expires, stored, account, erased, problem, leftOut);
     }
 
     StoredFile erase() {
-        return new StoredFile(expires, stored, holder, true, problem);
+        return new StoredFile(expires, stored, holder, true, problem, leftOut);
     }
 
     StoredFile withProblem(Problem next, String writer) {
-        return new StoredFile(expires, stored, holder, erased, problem.set(next, writer));
+        return new StoredFile(expires, stored, holder, erased, problem.set(next, writer), leftOut);
+    }
+
+    StoredFile withLeftOut(List<String> names, String writer) {
+        return new StoredFile(expires, stored, holder, erased, problem, leftOut.set(names, writer));
     }
 
     StoredFile merged(StoredFile other) {
@@ -65,6 +72,7 @@ public record StoredFile(
                         .max(Comparator.naturalOrder())
                         .orElse(null),
                 erased || other.erased,
-                problem.merged(other.problem));
+                problem.merged(other.problem),
+                leftOut.merged(other.leftOut));
     }
 }

@@ -1,6 +1,7 @@
 package org.carrel.feature.courses.assignments;
 
 import java.io.IOException;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.carrel.base.BulkInputStream;
+import org.carrel.base.Digests;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.domain.text.Csv;
 import org.carrel.feature.courses.api.CourseMember;
@@ -28,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// write the archive is thrown.
 final class StudentFolder {
     static final String SUMMARY_HEADER =
-            "user,name,outcome,files,bytes,collected,replica_time,replica_age_seconds,remarks\r\n";
-    private static final long MAX_BYTES = 200L << 20;
+            "user,name,outcome,files,bytes,collected,replica_time,replica_age_seconds,remarks,"
+                    + "status,changed_files,last_change,deadline,left_out\r\n";
     /// Receipts are kept in the memory of every gateway, so they list only the first names.
     private static final int MAX_NAMES = 20;
 
@@ -45,6 +47,9 @@ final class StudentFolder {
     private final TimeBudget budget;
     private final List<String> names = new ArrayList<>();
     private final List<String> remarks = new ArrayList<>();
+    private final List<String> leftOut = new ArrayList<>();
+    private final List<Fingerprint> fingerprints = new ArrayList<>();
+    private WorkChanges changes = WorkChanges.UNKNOWN;
     private String outcome = WorkReceipt.INCOMPLETE;
     private @Nullable Instant replicaTime;
     private FileFailure.@Nullable Reason refusal;
@@ -63,10 +68,15 @@ final class StudentFolder {
         this.time = time.truncatedTo(ChronoUnit.SECONDS);
     }
 
+    /// Returns the student's folder in an archive.
+    static String prefixOf(CourseMember student) {
+        return "students/" + student.user().externalName() + "/";
+    }
+
     void addTo(ZipWriter zip) throws IOException {
         FileTree tree;
         try {
-            tree = budget.run(() -> open(homes.files(), request.folder()));
+            tree = budget.run(() -> open(homes.files(), student, request.folder()));
         } catch (IOException failed) {
             if (failed instanceof FileFailure known) refusal = known.reason();
             outcome = refusal == FileFailure.Reason.NOT_FOUND ? WorkReceipt.MISSING : WorkReceipt.FAILED;
@@ -77,9 +87,9 @@ final class StudentFolder {
             replicaTime = tree.replicaTime()
                     .map(it -> it.truncatedTo(ChronoUnit.SECONDS))
                     .orElse(null);
-            String prefix = "students/" + student.user().externalName() + "/";
+            String prefix = prefixOf(student);
             zip.addFolder(prefix, time);
-            addTree(zip, prefix, tree);
+            leftOut.addAll(addTree(zip, prefix, tree));
             if (remarks.isEmpty()) outcome = WorkReceipt.COMPLETE;
             if (lateCount > 0)
                 remarks.add("files changed after " + request.due().truncatedTo(ChronoUnit.SECONDS) + ": " + lateCount);
@@ -138,13 +148,16 @@ final class StudentFolder {
         outcome = WorkReceipt.INCOMPLETE;
     }
 
-    private void addTree(ZipWriter zip, String prefix, FileTree tree) throws IOException {
-        SelectedEntries entries = new SelectedEntries(tree, request.maxEntries() - entryCount, MAX_BYTES - bytes);
+    /// @return the names that were left out
+    private List<String> addTree(ZipWriter zip, String prefix, FileTree tree) throws IOException {
+        SelectedEntries entries = FolderLimit.WORK.selectRest(tree, request.maxEntries() - entryCount, bytes);
         for (var next = next(entries); next.isPresent(); next = next(entries)) add(zip, prefix, next.get());
         remarks.addAll(entries.remarks());
+        return entries.leftOut();
     }
 
-    private FileTree open(AccountFiles files, HomePath folder) throws IOException, InterruptedException {
+    static FileTree open(AccountFiles files, CourseMember student, HomePath folder)
+            throws IOException, InterruptedException {
         try {
             return files.readTree(student.account(), folder, FileSource.HOME_OR_REPLICA);
         } catch (FileFailure failed) {
@@ -174,12 +187,14 @@ final class StudentFolder {
         if (++fileCount <= MAX_NAMES
                 && String.join("", names).length() + entry.path().value().length() <= MAX_NAMES_LENGTH)
             names.add(entry.path().value());
+        MessageDigest digest = Digests.sha256();
         zip.addFile(prefix + entry.path().value(), entry.modified(), new BulkInputStream() {
             @Override
             public int read(byte[] buffer, int offset, int length) {
                 try {
                     int count = budget.run(() -> item.content().read(buffer, offset, length));
                     bytes += Math.max(count, 0);
+                    digest.update(buffer, offset, Math.max(count, 0));
                     return count;
                 } catch (IOException _) {
                     hasFailed = true;
@@ -188,6 +203,7 @@ final class StudentFolder {
                 }
             }
         });
+        if (!hasFailed) fingerprints.add(Fingerprint.of(entry, digest));
     }
 
     /// Returns whether nothing was read, for a reason that may soon pass.
@@ -200,7 +216,17 @@ final class StudentFolder {
                 time, outcome, replicaTime, fileCount, bytes, List.copyOf(names), hadFailover ? true : null);
     }
 
-    String summaryLine() {
+    /// A replica may lack the student's last changes, so it cannot show that the folder is untouched.
+    void compareWith(Optional<Baseline> baseline) {
+        boolean isComplete = outcome.equals(WorkReceipt.COMPLETE) && replicaTime == null;
+        changes = WorkChanges.of(baseline, fingerprints, isComplete, List.copyOf(leftOut));
+    }
+
+    WorkChanges changes() {
+        return changes;
+    }
+
+    String summaryLine(@Nullable Instant deadline) {
         String age = replicaTime == null
                 ? ""
                 : Long.toString(Math.max(0, Duration.between(replicaTime, time).toSeconds()));
@@ -213,7 +239,12 @@ final class StudentFolder {
                         time.toString(),
                         Objects.toString(replicaTime, ""),
                         age,
-                        String.join("; ", remarks))
+                        String.join("; ", remarks),
+                        changes.status(deadline),
+                        Integer.toString(changes.files()),
+                        Objects.toString(changes.lastChange(), ""),
+                        Objects.toString(deadline, ""),
+                        String.join("; ", leftOut))
                 .map(Csv::cell)
                 .collect(Collectors.joining(",", "", "\r\n"));
     }

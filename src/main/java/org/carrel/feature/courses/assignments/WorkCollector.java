@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.carrel.base.audit.Audit;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.cluster.store.WriteRefused;
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
 /// Streams the students' folders into an archive.
 final class WorkCollector implements AssignmentScheduler.Job {
     private static final Logger LOG = LoggerFactory.getLogger(WorkCollector.class);
-    private static final int MAX_ENTRIES_PER_STUDENT = 2000;
     /// This is below `ZipWriter.MAX_ENTRIES`, to leave room for the students' own folders and the summary.
     private static final int MAX_ENTRIES_PER_CLASS = 400_000;
     /// This is well below the time after which an idle write of the archive expires.
@@ -39,11 +37,14 @@ final class WorkCollector implements AssignmentScheduler.Job {
     private final CourseRosters rosters;
     private final CourseStorage storage;
     private final CourseFileSync sync;
+    private final BaselineReader baselines;
     private final InstantSource time;
     private final Audit audit;
     private final RetrySchedule retries;
 
-    WorkCollector(CourseStorage storage, CourseFileSync sync, InstantSource time, Audit audit) {
+    WorkCollector(
+            CourseStorage storage, CourseFileSync sync, BaselineReader baselines, InstantSource time, Audit audit) {
+        this.baselines = baselines;
         this.storage = storage;
         this.sync = sync;
         store = storage.store();
@@ -64,7 +65,8 @@ final class WorkCollector implements AssignmentScheduler.Job {
     }
 
     private Optional<WorkCollection> nextDue(Assignment assignment) {
-        return assignment.collectionsAt(time.instant()).stream()
+        if (store.scheduledStart(assignment).isPresent()) return Optional.empty();
+        return DeadlineExtensions.of(storage, assignment).collectionsAt(time.instant()).stream()
                 .filter(it -> !it.hasArchive()
                         && retries.isDue(assignment.definition().archivePath(it).value()))
                 .findFirst()
@@ -100,6 +102,8 @@ final class WorkCollector implements AssignmentScheduler.Job {
                     .with("course", assignment.course())
                     .with("change", "collect-work")
                     .with("assignment", assignment.id())
+                    .with("course-title", storage.titleOf(assignment.definition()))
+                    .with("assignment-title", assignment.definition().name())
                     .with("recipient", collection.recipient()));
         } catch (IOException failed) {
             retries.recordFailure(path.value());
@@ -116,11 +120,17 @@ final class WorkCollector implements AssignmentScheduler.Job {
     private void recordReceipts(
             Assignment assignment, WorkCollection collection, Map<CourseMember, StudentFolder> folders)
             throws WriteRefused {
-        for (var folder : folders.entrySet())
+        for (var folder : folders.entrySet()) {
+            AccountId student = folder.getKey().account();
             store.changeWork(
                     assignment,
-                    folder.getKey().account(),
+                    student,
                     (it, writer) -> it.withReceipt(collection, folder.getValue().receipt(), writer));
+            store.changeProgress(
+                    assignment,
+                    student,
+                    (it, writer) -> it.withChanges(collection, folder.getValue().changes(), writer));
+        }
         store.awaitWorkReplication();
     }
 
@@ -131,8 +141,10 @@ final class WorkCollector implements AssignmentScheduler.Job {
     private Map<CourseMember, StudentFolder> writeArchive(
             Assignment assignment, WorkCollection collection, OutputStream out)
             throws IOException, InterruptedException {
-        List<CourseMember> remaining = rosters.students(assignment.course());
-        int maxEntries = Math.min(MAX_ENTRIES_PER_STUDENT, MAX_ENTRIES_PER_CLASS / Math.max(1, remaining.size()));
+        List<CourseMember> remaining = DeadlineExtensions.of(storage, assignment)
+                .studentsOf(collection)
+                .orElseGet(() -> rosters.students(assignment.course()));
+        int maxEntries = Math.min(FolderLimit.WORK.entries, MAX_ENTRIES_PER_CLASS / Math.max(1, remaining.size()));
         Map<CourseMember, StudentFolder> folders = new LinkedHashMap<>();
         try (ZipWriter zip = new ZipWriter(out)) {
             for (Duration pause : PAUSES) {
@@ -156,14 +168,26 @@ final class WorkCollector implements AssignmentScheduler.Job {
                 folder.getValue().addFormerHomes(zip, store.deliveryOf(assignment, student));
                 requireActive(assignment);
             }
-            String summary = folders.values().stream()
-                    .map(StudentFolder::summaryLine)
-                    .collect(Collectors.joining("", BYTE_ORDER_MARK + StudentFolder.SUMMARY_HEADER, ""));
+            out.flush();
+            String summary = summarize(assignment, folders);
             zip.addFile(
                     "summary.csv", time.instant(), new ByteArrayInputStream(summary.getBytes(StandardCharsets.UTF_8)));
             zip.finish();
         }
         return folders;
+    }
+
+    private String summarize(Assignment assignment, Map<CourseMember, StudentFolder> folders)
+            throws IOException, InterruptedException {
+        Optional<Baseline> baseline = baselines.find(assignment);
+        requireActive(assignment);
+        StringBuilder summary = new StringBuilder(BYTE_ORDER_MARK + StudentFolder.SUMMARY_HEADER);
+        folders.forEach((student, folder) -> {
+            folder.compareWith(baseline);
+            summary.append(folder.summaryLine(
+                    store.progressOf(assignment, student.account()).deadlineOf(assignment)));
+        });
+        return summary.toString();
     }
 
     private StudentFolder addStudent(

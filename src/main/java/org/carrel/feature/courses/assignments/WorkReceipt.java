@@ -26,6 +26,10 @@ public record WorkReceipt(
     static final String MISSING = "missing";
     static final String FAILED = "failed";
 
+    boolean wasRead() {
+        return outcome.equals(COMPLETE) || outcome.equals(INCOMPLETE);
+    }
+
     WorkReceipt withoutNames() {
         return new WorkReceipt(time, outcome, replicaTime, files, bytes, List.of(), afterFailover);
     }

@@ -122,6 +122,10 @@ public record Rosters(
                 .toList();
     }
 
+    public List<App> appsOf(String course) {
+        return find(course).map(this::appsOf).orElse(List.of());
+    }
+
     /// Returns those apps of the course that lecturers may currently use.
     List<App> appsOf(Course course) {
         return course.apps().stream()

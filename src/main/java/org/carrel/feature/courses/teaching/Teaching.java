@@ -27,9 +27,11 @@ public final class Teaching implements CourseAccess {
     }
 
     public List<Route> routes() {
-        return Stream.concat(
+        return Stream.of(
+                        new CourseGroupResources(rosters).routes().stream(),
                         new MemberResources(rosters, service, addresses.accounts()).routes().stream(),
                         new MembershipResources(rosters, service, addresses).routes().stream())
+                .flatMap(routes -> routes)
                 .toList();
     }
 

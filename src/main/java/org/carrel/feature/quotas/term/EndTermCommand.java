@@ -36,6 +36,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Example:",
             "  carrel end-term stats-2026",
+            "  carrel end-term 'Statistics 101'",
             "  carrel end-term stats-2026 --archive /srv/archive/stats-2026",
             "  carrel end-term stats-2026 --also-in students --delete"
         })
@@ -43,7 +44,9 @@ public final class EndTermCommand extends ApiCommand {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-    @Parameters(paramLabel = "GROUP", description = "The group whose term has ended.")
+    @Parameters(
+            paramLabel = "GROUP",
+            description = "The group whose term has ended, or the name of a course. With --yes, write course:NAME.")
     String group = "";
 
     @Option(
@@ -67,13 +70,20 @@ public final class EndTermCommand extends ApiCommand {
 
     @Override
     public Integer call() throws IOException, CommandException {
-        checkArguments();
+        if (delete && archive.isPresent())
+            throw new CommandException(ExitCode.USAGE, "Use either --archive or --delete.");
         ApiClient client = server.localClient(environment(), "carrel end-term");
-        TermPreview preview = client.get(path(""), TermPreview.class);
+        CourseNames courses = CourseNames.fetch(client);
+        TermPreview preview = select(client, courses);
         List<TermMember> selected = preview.members().stream()
                 .filter(it -> it.keptBecause() == null)
                 .toList();
         show(preview);
+        preview.members().stream()
+                .flatMap(it -> it.groups().stream())
+                .distinct()
+                .forEach(name -> courses.titleOf(name)
+                        .ifPresent(title -> printlnError(name + " is the course '" + title + "'.")));
         if (selected.isEmpty() || (archive.isEmpty() && !delete)) {
             printlnError(
                     selected.isEmpty()
@@ -86,6 +96,9 @@ public final class EndTermCommand extends ApiCommand {
         int removed = 0;
         for (TermMember member : selected) if (remove(client, member, preview)) removed++;
         printlnError("Removed " + removed + " of " + selected.size() + " users.");
+        courses.titleOf(group)
+                .ifPresent(title -> printlnError("The course '" + title
+                        + "' keeps its meetings and archives. To free its seats, delete it on the page Courses."));
         if (removed < selected.size())
             throw new CommandException(
                     ExitCode.FAILED,
@@ -93,9 +106,23 @@ public final class EndTermCommand extends ApiCommand {
         return ExitCode.OK.code();
     }
 
-    private void checkArguments() throws CommandException {
-        if (delete && archive.isPresent())
-            throw new CommandException(ExitCode.USAGE, "Use either --archive or --delete.");
+    /// Replaces the names of courses with their groups, and fetches the members.
+    private TermPreview select(ApiClient client, CourseNames courses) throws IOException, CommandException {
+        group = courses.groupOf(group);
+        for (int i = 0; i < alsoIn.size(); i++) alsoIn.set(i, courses.groupOf(alsoIn.get(i)));
+        checkGroups();
+        TermPreview preview = client.get(path(""), TermPreview.class);
+        if (!preview.members().isEmpty() || !courses.hasTitle(group)) return preview;
+        // A script that runs again after its group is empty must not continue with a course of the same name.
+        if (yes) {
+            printlnError("To select the course with this name, write " + CourseNames.PREFIX + group + ".");
+            return preview;
+        }
+        group = courses.groupOf(CourseNames.PREFIX + group);
+        return client.get(path(""), TermPreview.class);
+    }
+
+    private void checkGroups() throws CommandException {
         try {
             var _ = new TermSelection(group, Set.copyOf(alsoIn));
         } catch (IllegalArgumentException invalid) {

@@ -22,6 +22,10 @@ record TermSelection(String group, Set<String> alsoIn) {
         for (String other : alsoIn) Require.matching(GROUP, other, "a group name");
     }
 
+    static boolean isGroupName(String text) {
+        return GROUP.matcher(text).matches();
+    }
+
     /// Returns the reason why a user with these groups is kept, or empty if the user is removed.
     Optional<String> reasonToKeep(Set<String> groups, boolean isInUsersFile, boolean hasCollections) {
         if (groups.contains(Audience.ADMINISTRATORS)) return Optional.of("is an administrator");

@@ -62,9 +62,9 @@ public final class AssignmentFixture implements CourseRosters {
     final class TestGateway {
         final AssignmentStore store;
         final ReplicatedStore replicated;
-        final AssignmentResources resources;
+        final Assignments assignments;
         final CourseStorage storage;
-        private final List<AssignmentScheduler.Job> jobs;
+        private final NodeName node;
 
         TestGateway(String name, MemoryDisk disk) {
             replicated = Stores.on(disk, clock);
@@ -72,11 +72,8 @@ public final class AssignmentFixture implements CourseRosters {
             try {
                 store = new AssignmentStore(replicated, clock);
                 storage = new CourseStorage(store, rosters, homes);
-                CourseFileSync sync = new CourseFileSync(storage, clock);
-                Handouts handouts = new Handouts(storage, sync, clock);
-                jobs = List.of(handouts, new WorkCollector(storage, sync, clock, audit), sync);
-                resources =
-                        new AssignmentResources(store, rosters, handouts, storage, new NodeName(name), clock, audit);
+                node = new NodeName(name);
+                assignments = new Assignments(storage, _ -> List.of(), node, clock, audit);
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
             }
@@ -85,12 +82,12 @@ public final class AssignmentFixture implements CourseRosters {
         void runDueJobs() {
             try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
                 new AssignmentScheduler(
-                                resources.store(),
-                                jobs,
-                                resources.node(),
+                                store,
+                                assignments.jobs,
+                                node,
                                 () -> Stream.of("n1", "n2")
                                         .map(NodeName::new)
-                                        .filter(it -> it.equals(resources.node()) || !unreachable.contains(it.value()))
+                                        .filter(it -> it.equals(node) || !unreachable.contains(it.value()))
                                         .toList(),
                                 thread)
                         .startDueJobs();
@@ -100,7 +97,7 @@ public final class AssignmentFixture implements CourseRosters {
 
     public List<Route> routes() {
         return Stream.concat(
-                        first.resources.routes().stream(),
+                        first.assignments.routes.stream(),
                         new CourseFileResources(first.storage, erased::add, audit).routes().stream())
                 .toList();
     }
@@ -117,15 +114,19 @@ public final class AssignmentFixture implements CourseRosters {
         if (!isForAdmin && !route.path().text().contains("/assignments")) return Optional.empty();
         String id = RandomBytes.hex(4);
         var definition = Assignment.Definition.of(id, "stats", "Stats", "Week 1", account("lea"), clock.instant());
-        Assignment assignment = first.resources
-                .store()
-                .change(Assignment.of(definition, clock.instant(), new NodeName("n1")), (it, _) -> it);
+        Assignment assignment = Assignment.of(definition, clock.instant(), new NodeName("n1"));
+        files.put("lea/" + definition.handoutFolder().value() + "/sheet.R", "sheet");
+        files.put("s1/" + definition.studentFolder().value() + "/sheet.R", "answer");
+        if (route.id().equals("scheduleHandout"))
+            first.store.schedule(assignment, clock.instant().plusSeconds(60));
+        else first.store.change(assignment, (it, _) -> it);
         first.runDueJobs();
         if (isForAdmin) first.store.change(assignment, (it, _) -> it.delete());
         String path = route.path()
                 .text()
                 .replace("{id}", "stats")
                 .replace("{assignment}", id)
+                .replace("{user}", "s1")
                 .replace(
                         "{collection}",
                         assignment.collectionsAt(clock.instant()).getFirst().id());
@@ -133,9 +134,11 @@ public final class AssignmentFixture implements CourseRosters {
                 .as("lea", isForAdmin ? "admin" : "staff")
                 .with(ApiProtocol.CSRF_HEADER, "right-token");
         return Optional.of(
-                route.id().equals("handOut")
-                        ? request.json(Json.text(new AssignmentRequest("Week 1", "week1", null)))
-                        : request);
+                switch (route.id()) {
+                    case "handOut" -> request.json(Json.text(Map.of("name", "Week 1", "folder", "week1")));
+                    case "correctHandout", "returnFeedback" -> request.json(Json.text(Map.of("folder", "week1")));
+                    default -> request;
+                });
     }
 
     static AccountId account(String user) {

@@ -7,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +38,7 @@ abstract class AssignmentSteps {
         JsonNode created = RestApiFixture.body(post(
                 LIST,
                 new AssignmentRequest(
-                        "../.Übung 1", "week1", course.clock.instant().plus(HOUR))));
+                        "../.Übung 1", "week1", course.clock.instant().plus(HOUR), null)));
         path = LIST + "/" + created.get("id").asText();
         folder = "/" + created.get("folder").asText() + "/";
         course.first.runDueJobs();
@@ -50,6 +51,26 @@ abstract class AssignmentSteps {
 
     JsonNode seenBy(String user) throws Exception {
         return RestApiFixture.body(api.send(TestRequest.get(LIST).as(user))).at("/items/0");
+    }
+
+    JsonNode get(String user, String target) throws Exception {
+        return RestApiFixture.body(api.send(TestRequest.get(target).as(user)));
+    }
+
+    /// Saves a file in a student's folder at the current time.
+    void work(String student, String name, String text) {
+        files.put(student + folder + name, text);
+        files.modified.put(student + folder + name, course.clock.instant());
+    }
+
+    String statusOf(String student) throws Exception {
+        return get("lea", path + "/students/" + student + "/status")
+                .path("status")
+                .asText();
+    }
+
+    Instant inHours(int hours) {
+        return course.clock.instant().plus(HOUR.multipliedBy(hours));
     }
 
     List<String> archives() {

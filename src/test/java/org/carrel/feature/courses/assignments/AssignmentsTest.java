@@ -44,7 +44,7 @@ class AssignmentsTest extends AssignmentSteps {
 
     @Test
     void late_and_unreachable_students_get_the_original_handout_and_others_do_not_get_it_again() throws Exception {
-        files.put("lea/week1/.Rprofile", "hidden");
+        files.put("lea/week1/.Renviron", "hidden");
         files.down.add("s2");
         handOut("s2");
         assertThat(seenBy("lea").at("/waiting/0/problem").asText()).isEqualTo("the node is down");
@@ -66,7 +66,7 @@ class AssignmentsTest extends AssignmentSteps {
         assertThat(archive()).containsOnlyKeys("summary.csv", "students/s1/task.R", "students/s1/a/ö\n.R");
         assertThat(archive().get("summary.csv"))
                 .contains("s1,'=Name,complete,2,8,")
-                .doesNotContain("Rhistory");
+                .contains("\".Rhistory; a/.git\"");
     }
 
     @Test
@@ -122,7 +122,8 @@ class AssignmentsTest extends AssignmentSteps {
 
     @Test
     void only_the_staff_can_change_or_download_an_assignment() throws Exception {
-        for (Route route : course.first.resources.routes()) {
+        for (Route route : course.first.assignments.routes) {
+            if (route.id().equals("listDeadlines")) continue;
             assertThat(api.send(course.sampleRequest(route).orElseThrow().as("ben"))
                             .status())
                     .as(route.id())
@@ -220,15 +221,15 @@ class AssignmentsTest extends AssignmentSteps {
         files.put("lea/Teaching/marks", "A");
         for (Object request : List.of(
                 Map.of(),
-                new AssignmentRequest("a\nb", "week1", null),
-                new AssignmentRequest("a", "/", null),
-                new AssignmentRequest("a", "Teaching", null),
-                new AssignmentRequest("a", "typo", null),
-                new AssignmentRequest("a", "../s1", null),
-                new AssignmentRequest("a", "week1", Instant.EPOCH)))
+                new AssignmentRequest("a\nb", "week1", null, null),
+                new AssignmentRequest("a", "/", null, null),
+                new AssignmentRequest("a", "Teaching", null, null),
+                new AssignmentRequest("a", "typo", null, null),
+                new AssignmentRequest("a", "../s1", null, null),
+                new AssignmentRequest("a", "week1", Instant.EPOCH, null)))
             assertThat(post(LIST, request).status()).as(request.toString()).isEqualTo(400);
         files.extraEntries.put("lea", List.of(file("data", 101L << 20)));
-        assertThat(post(LIST, new AssignmentRequest("a", "week1", null)).status())
+        assertThat(post(LIST, new AssignmentRequest("a", "week1", null, null)).status())
                 .isEqualTo(400);
         assertThat(files.stored).hasSize(2);
     }
@@ -258,7 +259,7 @@ class AssignmentsTest extends AssignmentSteps {
             var request = new StudentFolder.Request(new HomePath("work"), Instant.EPOCH, 10, Duration.ofMillis(200));
             var work = new StudentFolder(course.students("stats").getFirst(), course.homes, request, Instant.EPOCH);
             work.addTo(zip);
-            assertThat(work.summaryLine()).containsAnyOf("interrupted in slow", "too slowly");
+            assertThat(work.summaryLine(null)).containsAnyOf("interrupted in slow", "too slowly");
         }
     }
 
@@ -273,14 +274,19 @@ class AssignmentsTest extends AssignmentSteps {
             Path target = Files.createDirectories(
                     real.home("s1").resolve(definition.studentFolder().value()));
             Files.writeString(target.resolve("a.R"), "answer");
-            AssignmentStore store = course.first.resources.store();
+            AssignmentStore store = course.first.store;
             var storage = new CourseStorage(
                     store,
                     course,
                     new HomeInspector(real.files(), real.users, () -> HomeLocations.EMPTY, (_, _) -> List.of()));
-            Handouts handouts = new Handouts(storage, new CourseFileSync(storage, course.clock), course.clock);
-            handouts.prepare(definition, "~/week1/");
-            handouts.run(store.change(Assignment.of(definition, null, new NodeName("n1")), (it, _) -> it));
+            new StaffFolders(
+                            storage,
+                            new CourseFileSync(storage, course.clock),
+                            new BaselineReader(storage),
+                            course.clock)
+                    .saveHandout(definition, "~/week1/");
+            new Handouts(storage, course.clock)
+                    .run(store.change(Assignment.of(definition, null, new NodeName("n1")), (it, _) -> it));
             assertThat(target.toFile().list()).containsExactlyInAnyOrder("a.R", "b.R");
             assertThat(target.resolve("a.R")).hasContent("answer");
         }

@@ -193,7 +193,7 @@ class CourseStorageTest extends AssignmentSteps {
     @Test
     void a_handout_over_the_courses_quota_is_refused_and_leaves_nothing() throws Exception {
         files.full.add("course");
-        assertThat(post(LIST, new AssignmentRequest("A", "week1", null)).status())
+        assertThat(post(LIST, new AssignmentRequest("A", "week1", null, null)).status())
                 .isEqualTo(409);
         assertThat(files.stored).containsOnlyKeys("lea/week1/task.R");
     }

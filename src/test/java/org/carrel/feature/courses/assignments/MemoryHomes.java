@@ -42,6 +42,9 @@ final class MemoryHomes implements AccountFiles {
     /// The users whose quota is exceeded by the time a file is complete.
     final Set<String> full = new HashSet<>();
 
+    /// The modification times that are not the epoch, by key.
+    final Map<String, Instant> modified = new HashMap<>();
+
     /// Empty folders, with the same keys as files.
     final Set<String> folders = new HashSet<>();
 
@@ -89,11 +92,18 @@ final class MemoryHomes implements AccountFiles {
         String user = nameOf(account);
         if (replicas.containsKey(user) && source.equals(FileSource.HOME)) throw new IOException("the node is down");
         String prefix = key(account, folder) + (folder.isRoot() ? "" : "/");
+        if (stored.containsKey(user + "/" + folder.value())) throw new FileFailure(FileFailure.Reason.WRONG_TYPE);
         List<FileEntries.Item> entries = new ArrayList<>(extraEntries.getOrDefault(user, List.of()));
         stored.forEach((key, bytes) -> {
             if (key.startsWith(prefix))
                 entries.add(new FileEntries.Item(
-                        entry(key.substring(prefix.length()), bytes.length), new ByteArrayInputStream(bytes)));
+                        new FileEntry(
+                                new HomePath(key.substring(prefix.length())),
+                                FileEntry.Type.FILE,
+                                bytes.length,
+                                modified.getOrDefault(key, Instant.EPOCH),
+                                false),
+                        new ByteArrayInputStream(bytes)));
         });
         if (entries.isEmpty() && !folder.isRoot()) throw new FileFailure(FileFailure.Reason.NOT_FOUND);
         return new MemoryTree(entries.iterator(), Optional.ofNullable(replicas.get(user)));
@@ -158,6 +168,7 @@ final class MemoryHomes implements AccountFiles {
 
     @Override
     public void rename(AccountId account, HomePath from, HomePath to) throws IOException {
+        if (stored.containsKey(key(account, to))) throw new FileFailure(FileFailure.Reason.EXISTS);
         move(key(account, from), key(account, to));
     }
 

@@ -134,6 +134,7 @@ public final class TeachingFixture {
         TestRequest request = request(path.contains("membership") ? student : "lea", route.method(), path);
         return Optional.of(
                 switch (course) {
+                    case "listCourseGroups" -> request.as("chef", "admin");
                     case "importStudents" -> request.body("text/csv", "s1@uni.example");
                     case "inviteMember" -> request.json("{\"user\":\"chef\"}");
                     default -> request;
