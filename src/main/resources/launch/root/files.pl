@@ -5,12 +5,12 @@
 # A link is therefore never followed, even if a session swaps it in meanwhile.
 use strict;
 use Errno;
-use Fcntl qw(:DEFAULT :mode O_NOFOLLOW O_DIRECTORY SEEK_CUR);
+use Fcntl qw(:DEFAULT :mode O_NOFOLLOW O_DIRECTORY SEEK_CUR SEEK_SET);
 use IO::Handle;
 use POSIX ();
 
 my ($CHUNK_BYTES, $SYNC_BYTES, $MAX_PATH_BYTES, $MAX_LARGEST) = (64 << 10, 64 << 20, 4095, 20);
-my $MAX_CHANGED_FOLDERS = 100;
+my ($MAX_CHANGED_FOLDERS, $MAX_KEPT_NAMES, $MAX_BROWSED_NAMES) = (100, 10, 200_000);
 my ($O_PATH, $O_TMPFILE) = (0x200000, 0x400000 | O_DIRECTORY);
 my ($AT_FDCWD, $AT_SYMLINK_FOLLOW, $RENAME_NOREPLACE) = (-100, 0x400, 1);
 
@@ -26,6 +26,7 @@ my %REASONS = (
 
 my ($access, %roots) = @ARGV;
 my ($root) = values %roots;
+my $is_group_folder = $ENV{GROUP_FOLDER};
 my ($last_progress, $remaining_bytes, $temporary_name, $temporary_folder) = (time);
 
 # ---- frames
@@ -45,6 +46,8 @@ sub receive_frame {
   return ($type, $payload);
 }
 
+sub receive_request { return split /\0/, (receive_frame())[1], -1 }
+
 # Lets the caller distinguish a long operation from a hung disk.
 sub progress {
   return if abs(time - $last_progress) < 5;
@@ -53,10 +56,11 @@ sub progress {
 }
 
 sub send_entry {
-  my ($path, $stat, $bytes) = @_;
+  my ($path, $stat, $bytes, @more) = @_;
   my $mode = $stat->[2];
   my $type = S_ISREG($mode) ? 'FILE' : S_ISDIR($mode) ? 'FOLDER' : S_ISLNK($mode) ? 'LINK' : 'OTHER';
-  send_frame('E', $type, $bytes // (S_ISREG($mode) ? $stat->[7] : 0), $stat->[9], $mode & S_IXUSR ? 1 : 0, $path);
+  $bytes //= S_ISREG($mode) ? $stat->[7] : 0;
+  send_frame('E', $type, $bytes, $stat->[9], $mode & S_IXUSR ? 1 : 0, $path, @more);
 }
 
 # ---- folders
@@ -173,6 +177,39 @@ sub versions {
   return;
 }
 
+# Sends the entries that a folder has in any root, in byte order, each with the time of the newest root that has it.
+# Returns false if entries may be missing.
+sub send_union {
+  my ($path) = @_;
+  my ($has_all, %found) = (1);
+  for my $time (sort { $b <=> $a } keys %roots) {
+    $root = $roots{$time};
+    my $entries;
+    if (!eval { enter(enter_parent($path)) && opendir($entries, '.') or fail() }) {
+      $has_all = 0 if $@ !~ /\A(NOT_FOUND|WRONG_TYPE)$/;
+      next;
+    }
+    while (defined(my $name = readdir $entries)) {
+      progress();
+      next if $name eq '.' || $name eq '..' || $found{$name};
+      return 0 if keys %found >= $MAX_BROWSED_NAMES;
+      my @stat = lstat $name or next;
+      $found{$name} = "$time @stat";
+    }
+  }
+  for my $name (sort keys %found) {
+    my ($time, @stat) = split / /, $found{$name};
+    send_entry($name, \@stat, undef, $time);
+  }
+  return $has_all;
+}
+
+# Responds to requests for folders until the input ends.
+sub browse {
+  send_frame('R');
+  send_frame('R', send_union((receive_request())[0] // '')) while 1;
+}
+
 sub sort_key { return ($_[0] ? 'd' : 'f') . lc($_[1]) . "\0$_[1]" }
 
 sub list {
@@ -193,12 +230,17 @@ sub list {
   return;
 }
 
-# Returns false if the file cannot be opened. O_NONBLOCK matters if a FIFO has just replaced the file.
+# O_NONBLOCK matters if a FIFO has just replaced the file.
+sub open_file {
+  sysopen(my $file, $_[0], O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY) or return;
+  return -f $file && $file;
+}
+
+# Returns false if the file cannot be opened.
 sub send_file {
   my ($name, $path) = @_;
-  sysopen(my $file, $name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY) or return;
+  my $file = open_file($name) or return;
   my @stat = stat $file;
-  -f _ or return;
   send_entry($path, \@stat);
   for (my $left = $stat[7]; $left > 0;) {
     $left -= sysread($file, my $bytes, $left < $CHUNK_BYTES ? $left : $CHUNK_BYTES) || fail('UNAVAILABLE');
@@ -207,11 +249,29 @@ sub send_file {
   return 1;
 }
 
-sub read_file {
+sub enter_parent_of_file {
   my $name = enter_parent($_[0]);
   lstat $name or fail();
   -f _ or fail('WRONG_TYPE');
+  return $name;
+}
+
+sub read_file {
+  my $name = enter_parent_of_file($_[0]);
   send_file($name, $name) or fail();
+  return;
+}
+
+# Sends a file's size, and then the chunk at each requested offset until the input ends.
+sub read_chunks {
+  send_frame('R');
+  my $file = open_file(enter_parent_of_file($_[0])) or fail();
+  send_frame('R', (stat $file)[7]);
+  while (my ($offset) = receive_request()) {
+    sysseek($file, $offset, SEEK_SET) && defined sysread($file, my $bytes, $CHUNK_BYTES) or fail();
+    send_frame('D', $bytes);
+    STDOUT->flush;
+  }
   return;
 }
 
@@ -319,8 +379,11 @@ sub name_file {
   return syscall($LINKAT, $AT_FDCWD, path_of($file), $AT_FDCWD, "$name", $AT_SYMLINK_FOLLOW) == 0;
 }
 
+sub new_file_mode { return ($_[0] ? 0777 : 0666) & ~umask }
+
+# The new file gets the mode of the file that it replaces, or of the file $model in the same folder.
 sub write_file {
-  (my $path, $remaining_bytes, my $may_replace, my $is_executable) = @_;
+  (my $path, $remaining_bytes, my $may_replace, my $is_executable, my $model) = @_;
   my @missing = start_path($path);
   my $name = pop @missing // fail('WRONG_TYPE');
   shift @missing while @missing && enter($missing[0]);
@@ -328,9 +391,11 @@ sub write_file {
   my @old = @missing ? () : lstat $name;
   fail('EXISTS') if @old && !$may_replace;
   fail('WRONG_TYPE') if @old && !S_ISREG($old[2]);
+  fail('DENIED') if @old && $is_group_folder && !POSIX::access($name, POSIX::W_OK);
+  @old = lstat $model if length $model && !@missing && lstat $model && -f _;
   fail('OVER_QUOTA') if $remaining_bytes <= 0;
   send_frame('R');
-  my $file = receive_file(@old ? $old[2] & 0777 : $is_executable ? 0700 : 0600);
+  my $file = receive_file(@old ? $old[2] & 0777 : new_file_mode($is_executable));
   create_and_enter(@missing);
   if ($may_replace) {
     defined $temporary_name or name_file($file, choose_temporary_name()) or fail();
@@ -355,7 +420,7 @@ sub add_entry {
     1 until (receive_frame())[0] eq 'Z';
     return;
   }
-  my $file = receive_file($is_executable ? 0700 : 0600);
+  my $file = receive_file(new_file_mode($is_executable));
   utime time, $modified, $file;
   my $was_added = name_file($file, $name) or $!{EEXIST} or fail();
   discard_temporary();
@@ -368,14 +433,16 @@ sub add_tree {
   fail('OVER_QUOTA') if ($remaining_bytes = $allowed_bytes) <= 0;
   create_and_enter(start_path($path));
   my $folder = open_folder('.') or fail();
-  my $added = 0;
+  my ($added, @kept) = (0);
   send_frame('R');
   while (my ($type, $entry) = receive_frame()) {
     last if $type eq 'Z';
-    $added++ if add_entry($folder, split /\0/, $entry, -1);
+    my @fields = split /\0/, $entry, -1;
+    if (add_entry($folder, @fields)) { $added++ }
+    elsif ($fields[0] eq 'FILE' && @kept < $MAX_KEPT_NAMES) { push @kept, $fields[4] }
     progress();
   }
-  return $added;
+  return ($added, @kept);
 }
 
 sub create_folder {
@@ -421,17 +488,18 @@ sub delete_entry {
 my %READING = (list => \&list, describe => \&describe, read => \&read_file, tree => \&read_tree);
 my %WRITING = (write => \&write_file, add => \&add_tree);
 my %OPERATIONS = (
-  READ => \%READING, REPLICA => \%READING, SNAPSHOT => \%READING, RESTORE => \%WRITING,
-  MEASURE => { measure => \&measure }, VERSIONS => { versions => \&versions },
+  READ => { %READING, browse => \&browse, chunks => \&read_chunks },
+  REPLICA => \%READING, SNAPSHOT => \%READING, RESTORE => \%WRITING,
+  MEASURE => { measure => \&measure }, VERSIONS => { versions => \&versions, browse => \&browse },
   CHANGE => { %WRITING, folder => \&create_folder, rename => \&rename_entry, delete => \&delete_entry },
 );
 
 $0 = 'carrel-files';
-umask 077;
+umask($is_group_folder ? 007 : 077);
 binmode $_ for \*STDIN, \*STDOUT;
 $SIG{PIPE} = 'IGNORE';
 my @result = eval {
-  my ($operation, @arguments) = split /\0/, (receive_frame())[1], -1;
+  my ($operation, @arguments) = receive_request();
   my @fields = ($OPERATIONS{$access}{$operation} // fail('DENIED'))->(@arguments);
   flush_changed_folders();
   @fields;

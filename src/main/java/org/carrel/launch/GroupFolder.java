@@ -12,6 +12,8 @@ public record GroupFolder(String name, boolean writable) {
     public static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_-]{0,62}");
     /// The maximum number of folders in the settings, and therefore in a session.
     public static final int MAX_FOLDERS = 200;
+    /// The link in a read-only folder's directory that leads to the newest upload.
+    public static final String CURRENT = "current";
 
     private static final String HOME_PREFIX = "folder.";
     /// An owner's name has at most 64 characters, so a longer folder name is shortened and gets a hash.

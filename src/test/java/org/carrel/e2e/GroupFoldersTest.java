@@ -1,5 +1,6 @@
 package org.carrel.e2e;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,7 @@ class GroupFoldersTest {
           work: {groups: [lab], writable: true, node: n1}
           unshared: {groups: [lab], writable: true}
           data: {groups: [lab], size: 1M}
+        homes: {group-disk-by-name: {folder.work: 1M}}
         """.formatted(
                         "kind: web, memory: 64M, command: [/usr/bin/python3, " + app + ", '{socket}']"));
         first = cluster.nodes().getFirst();
@@ -123,6 +125,7 @@ class GroupFoldersTest {
         readOnlyFolderReachesAllNodes(ada);
         Opened ben = open("n1", "ben", "notebook");
         membersEditEachOthersFiles(ada, ben);
+membersUseMyFilesThroughAnotherNode(ada);
         String read = "cat "
                 + ada.run(
                         "cd $CARREL_GROUP_FOLDERS; realpath work/sub/plan.txt data/*/* | sed 's/ /\\\\ /' | tr '\\n' ' '");
@@ -135,8 +138,31 @@ class GroupFoldersTest {
 
         setMembers("ada");
         assertThat(first.awaitState("ben", ben.id(), "ended").toString()).contains("no longer have access");
+myFiles(404, "ben", "GET", "?folder=work", "");
         assertDenied(open("n1", "ben", "shell"), read);
         assertThat(ada.run(read)).contains("by ben");
+    }
+
+    private static void membersUseMyFilesThroughAnotherNode(Opened ada) throws Exception {
+        String work = "cd $CARREL_GROUP_FOLDERS/work && ";
+        assertThat(myFiles(200, "ben", "GET", "/content?folder=work&path=sub/plan.txt", "")).isEqualTo("by ben");
+        myFiles(404, "admin", "GET", "?folder=work", "");
+        myFiles(200, "ben", "POST", "/copy?folder=data&path=week%201", "");
+        myFiles(200, "ben", "POST", "/copy?path=week%201&to-folder=work", "");
+        assertThat(ada.run(work + "cd week* && touch new && echo ! >>second.csv && cat second.csv")).isEqualTo("second!");
+
+        ada.run(work + "echo secret >private && chmod 600 private && truncate -s 2M sparse");
+        myFiles(200, "ada", "GET", "/content?folder=work&path=private", "");
+        myFiles(403, "ben", "GET", "/content?folder=work&path=private", "");
+        myFiles(403, "ben", "POST", "/content?folder=work&path=private&overwrite=true", "mine");
+        myFiles(413, "ben", "POST", "/copy?folder=work&path=sparse&to-folder=work", "");
+        myFiles(200, "ben", "POST", "/copy?folder=work&path=sparse", "");
+    }
+
+    private static String myFiles(int status, String user, String method, String target, String body) throws Exception {
+        var response = cluster.nodes().get(1).send(user, method, "/api/v1/files" + target, body);
+        assertThat(response.statusCode()).as("%s: %s", target, response.body()).isEqualTo(status);
+        return response.body();
     }
 
     private static void assertDenied(Opened session, String read) throws Exception {

@@ -4,6 +4,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.AccountFiles;
@@ -13,9 +14,10 @@ import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
+import org.carrel.feature.files.service.FileManager;
 
 /// A home in which every path is an empty file and every change succeeds, for the tests that call all REST routes.
-public final class FakeAccountFiles implements AccountFiles {
+public final class FakeAccountFiles implements AccountFiles, FileManager {
     private static final FileEntry FILE =
             new FileEntry(new HomePath("a"), FileEntry.Type.FILE, 0, Instant.EPOCH, false);
 
@@ -67,7 +69,29 @@ public final class FakeAccountFiles implements AccountFiles {
     }
 
     @Override
-    public void restore(AccountId account, HomePath path, FileSource.Snapshot version) {}
+    public AccountFiles filesAt(Place place) {
+        return this;
+    }
+
+    @Override
+    public Created copy(Place source, Place intoFolder) {
+        return new Created(FILE.path(), 1, 1, List.of(new Skipped("b", Skipped.Cause.LINK)));
+    }
+
+    @Override
+    public Created unpack(Place archive, Place intoFolder, Locale language) {
+        return copy(archive, intoFolder);
+    }
+
+    @Override
+    public Optional<HomePath> restore(AccountId account, HomePath path, FileSource.Snapshot version) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Deleted deleted(AccountId account, HomePath folder) {
+        return new Deleted(versions(account, folder).items(), true, List.of());
+    }
 
     @Override
     public List<String> pack(AccountId account, OutputStream to) {

@@ -6,7 +6,9 @@ import org.carrel.cluster.view.NodeFacts;
 import org.carrel.cluster.view.View;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.feature.files.service.ClusterFileManager;
 import org.carrel.feature.files.service.ClusterFiles;
 import org.carrel.feature.files.service.FileRouter;
 import org.carrel.feature.files.service.LocalNodeFiles;
@@ -35,12 +37,13 @@ public final class FilesFeature implements Feature {
                 new ClusterFiles(() -> node.extensions.find(WriteLimits.class).orElse(WriteLimits.NONE));
         node.extensions.provide(AccountFiles.class, files);
         return running -> {
-            files.start(startNode(node, running.cluster()));
-            MyFiles.start(node, running.web(), files);
+            GroupFolders folders = node.extensions.find(GroupFolders.class).orElse(GroupFolders.NONE);
+            files.start(startNode(node, running.cluster(), folders));
+            MyFiles.start(node, running.web(), new ClusterFileManager(files), folders);
         };
     }
 
-    private static FileRouter startNode(NodeContext node, ClusterServices cluster) {
+    private static FileRouter startNode(NodeContext node, ClusterServices cluster, GroupFolders folders) {
         HomeLocator locator = node.extensions.require(HomeLocator.class);
         boolean storesHomes = cluster.roles().contains(Role.AGENT)
                 && node.settings.node().engine().isEmpty();
@@ -51,6 +54,8 @@ public final class FilesFeature implements Feature {
                     node.extensions.require(HomeGuard.class),
                     locator,
                     node.users.registry,
+                    folders,
+                    node.extensions.find(WriteLimits.class).orElse(WriteLimits.NONE),
                     () -> rank(node.apps, cluster.views.current()),
                     LocalNodeFiles.QUEUE_TIMEOUT);
             node.extensions.provide(NodeFiles.class, node.closer.add(new LocalNodeFiles(parts)));
@@ -64,7 +69,9 @@ public final class FilesFeature implements Feature {
                 cluster.views,
                 cluster.nodes,
                 reachesAllHomes ? Optional.of(node.settings.node().name()) : Optional.empty(),
-                NodeFiles.Purpose.TRANSFER);
+                NodeFiles.Purpose.TRANSFER,
+                folders,
+                Optional.empty());
     }
 
     /// A home ties its user's sessions to one node, so it belongs on a node that can run many of the apps that keep

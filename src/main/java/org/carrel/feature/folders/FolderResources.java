@@ -107,7 +107,7 @@ public record FolderResources(
     private Answer upload(ApiCall call) throws IOException {
         FolderSettings folder = call.authorize(this::requireManaged);
         if (folder.folder().writable())
-            throw call.refuse(409, "the folder is writable; add files to it in a session instead");
+            throw call.refuse(409, "the folder is writable; add files to it in My files or a session instead");
         FolderContent.Archive archive = store(call, folder);
         FolderContent.Version version = new FolderContent.Version(archive, time.instant());
         try {

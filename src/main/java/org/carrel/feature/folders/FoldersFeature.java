@@ -15,6 +15,7 @@ import org.carrel.cluster.content.SharedContent;
 import org.carrel.cluster.store.ReplicatedMap;
 import org.carrel.config.SettingsSection;
 import org.carrel.domain.content.RetryPace;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.homes.api.AttachedHomes;
 import org.carrel.feature.homes.api.HomeAlerts;
 import org.carrel.server.Feature;
@@ -58,6 +59,7 @@ public final class FoldersFeature implements Feature {
         ReadOnlyCopies copies = new ReadOnlyCopies(
                 contents, archives, node.apps.processLauncher::prepareFolder, monitor.storesFolders());
         node.extensions.provide(SessionFolders.class, members);
+        node.extensions.provide(GroupFolders.class, members);
         node.extensions.provide(AlertSource.class, members);
         node.extensions.provide(AlertSource.class, monitor);
         node.extensions.provide(AlertSource.class, deleted);

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.carrel.base.Alert;
@@ -14,8 +15,11 @@ import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchSpec;
 import org.carrel.server.NodeContext;
@@ -23,8 +27,9 @@ import org.carrel.session.LaunchObserver;
 import org.carrel.session.agent.SessionFolders;
 import org.carrel.session.kind.BundledFiles;
 
-/// Gives a starting session the folders of its user's groups. A folder that is unavailable does not prevent the start.
-final class MemberFolders implements SessionFolders, AlertSource {
+/// Gives users the folders of their groups, in sessions and in *My files*. A folder that is unavailable does not
+/// prevent the start of a session.
+final class MemberFolders implements SessionFolders, GroupFolders, AlertSource {
     private static final String SCRIPT = "link-folders.sh";
 
     private final FolderProblems problems = new FolderProblems(FolderProblems.MISSING);
@@ -63,9 +68,7 @@ final class MemberFolders implements SessionFolders, AlertSource {
         UserStatus user = node.users.statuses.of(name, session.account());
         Map<GroupFolder, Path> paths = new LinkedHashMap<>();
         for (FolderSettings folder : all)
-            if ((!folder.folder().writable() || writable.isHere(folder))
-                    && !folder.isOutdated(node.apps.configured.outdated())
-                    && AccessPolicy.mayOpenFolder(user, folder.groups()))
+            if (isHere(folder) && admits(folder, user))
                 try {
                     paths.put(folder.folder(), prepare(folder, uses));
                     problems.clear(folder.name());
@@ -79,6 +82,43 @@ final class MemberFolders implements SessionFolders, AlertSource {
             if (folder.writable()) quotas.beforeLaunch(session.id(), folder.owner());
         if (!paths.isEmpty()) grants.add(session.id(), List.copyOf(paths.keySet()));
         return withLinks(spec, paths);
+    }
+
+    private boolean isHere(FolderSettings folder) {
+        return !folder.folder().writable() || writable.isHere(folder);
+    }
+
+    private boolean admits(FolderSettings folder, UserStatus user) {
+        return !folder.isOutdated(node.apps.configured.outdated()) && AccessPolicy.mayOpenFolder(user, folder.groups());
+    }
+
+    @Override
+    public List<GroupFolder> of(AccountId member) {
+        UserId name = node.users.registry.nameOf(member).orElse(member.originalName());
+        UserStatus user = node.users.statuses.of(name, Optional.of(member));
+        return settings.get().stream()
+                .filter(it -> admits(it, user))
+                .map(FolderSettings::folder)
+                .toList();
+    }
+
+    @Override
+    public Optional<NodeName> nodeOf(GroupFolder folder) {
+        return find(folder)
+                .filter(_ -> folder.writable())
+                .flatMap(it -> writable.location(it).or(it::node));
+    }
+
+    @Override
+    public void open(AccountId member, GroupFolder folder, Closer uses) throws IOException, InterruptedException {
+        FolderSettings found = find(folder)
+                .filter(it -> isHere(it) && of(member).contains(folder))
+                .orElseThrow(() -> new IOException("this node does not have the group folder for this user"));
+        prepare(found, uses);
+    }
+
+    private Optional<FolderSettings> find(GroupFolder folder) {
+        return settings.get().stream().filter(it -> it.folder().equals(folder)).findFirst();
     }
 
     private Path prepare(FolderSettings folder, Closer uses) throws IOException, InterruptedException {

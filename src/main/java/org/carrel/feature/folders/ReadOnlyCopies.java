@@ -1,5 +1,7 @@
 package org.carrel.feature.folders;
 
+import static org.carrel.launch.GroupFolder.CURRENT;
+
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -23,7 +25,6 @@ import org.carrel.launch.GroupFolder;
 /// Keeps this node's copies of the read-only folders up to date. A folder's directory contains the extracted archive,
 /// named by its digest, and the link `current`. Replacing that link switches all sessions to a complete new version.
 final class ReadOnlyCopies implements ContentUser {
-    private static final String CURRENT = "current";
     private static final String EMPTY = "empty";
 
     final FolderProblems problems = new FolderProblems(FolderProblems.OUTDATED);

@@ -231,6 +231,8 @@ public final class StarterWire {
                     write(writeEnum(out, RequestType.RUN_WORKER), job.user().value());
                     write(out, job.account().value());
                     writeEnum(out, job.access()).writeLong(job.version().toEpochMilli());
+                    out.writeBoolean(job.folder().isPresent());
+                    if (job.folder().isPresent()) writeFolder(out, job.folder().get());
                 }
                 case Request.ReceiveBeside(var user, var folder, var bytesPerSecond) -> {
                     write(writeEnum(out, RequestType.RECEIVE_BESIDE), user.value());
@@ -341,7 +343,8 @@ public final class StarterWire {
                         Owner.parse(text(in)),
                         new AccountId(text(in)),
                         readEnum(in, FileWorkers.Access.values()),
-                        Instant.ofEpochMilli(in.getLong())));
+                        Instant.ofEpochMilli(in.getLong()),
+                        readBoolean(in) ? Optional.of(groupFolder(in)) : Optional.empty()));
             case RECEIVE_BESIDE -> new Request.ReceiveBeside(Owner.parse(text(in)), text(in), in.getLong());
             case RESTORE_REPLICA -> new Request.RestoreReplica(Owner.parse(text(in)));
             case PRUNE_REPLICA ->

@@ -30,13 +30,15 @@ final class FileWorkerProcess {
     }
 
     /// @param roots the directories in which the worker operates, by the time of their version
-    static FileWorkerProcess start(OptionalInt uid, FileWorkers.Access access, Map<Instant, Path> roots)
+    static FileWorkerProcess start(
+            OptionalInt uid, OptionalInt folderGid, FileWorkers.Access access, Map<Instant, Path> roots)
             throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("/bin/sh", "-c", LAUNCH_SCRIPT, "carrel-files", script(), access.name()));
         roots.forEach((time, root) -> command.addAll(List.of(
                 Long.toString(time.toEpochMilli()), root.toAbsolutePath().toString())));
-        return new FileWorkerProcess(UserProgram.start(uid, command, Map.of("LC_ALL", "C")));
+        Map<String, String> environment = Map.of("LC_ALL", "C", "GROUP_FOLDER", folderGid.isPresent() ? "1" : "0");
+        return new FileWorkerProcess(UserProgram.start(uid, folderGid, command, environment, _ -> {}));
     }
 
     private static String script() throws IOException {

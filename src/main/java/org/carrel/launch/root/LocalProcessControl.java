@@ -84,9 +84,8 @@ public final class LocalProcessControl implements ProcessControl {
         this.children = new ConnectionProcesses(directories, boot);
         Directories.create(directories.sessions(), apart);
         Directories.create(directories.run(), apart);
-        this.userFiles = new LocalUserFiles(directories, uids, self, removal);
-        this.groupDirectories = new GroupDirectories(
-                directories, userFiles.directory(), gateway.uid(), GroupDirectories::isSystemGroup);
+        this.userFiles = new LocalUserFiles(directories, uids, self, gateway.uid(), removal);
+        this.groupDirectories = userFiles.groupDirectories();
         userFiles.openIfAvailable();
     }
 

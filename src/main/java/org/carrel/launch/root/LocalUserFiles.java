@@ -23,6 +23,7 @@ import org.carrel.domain.home.StoredCopy;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.Visitor;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.LaunchException;
 import org.carrel.launch.UserHomes;
 import org.carrel.launch.protocol.HomeRequest;
@@ -61,6 +62,7 @@ public final class LocalUserFiles implements UserFiles {
     private final Optional<StorageTrialWatch> trial;
     private final Optional<WrongOwners> wrongOwners;
     private final HomesDirectory directory;
+    private final GroupDirectories groupDirectories;
     private final LocalHomeFiles homes;
     private final RsyncReplicas replicas;
     private final FileTimeouts timeouts = new FileTimeouts();
@@ -78,7 +80,8 @@ public final class LocalUserFiles implements UserFiles {
 
     /// @param uids the uid assignments, if each user has a separate uid
     /// @param self the owner of all files if users have no separate uids
-    LocalUserFiles(Directories directories, Optional<Uids> uids, FileOwner self, UserFileDeleter removal) {
+    LocalUserFiles(
+            Directories directories, Optional<Uids> uids, FileOwner self, int carrelUid, UserFileDeleter removal) {
         this.directories = directories;
         this.uids = uids;
         this.accounts = uids.map(kept -> new SessionAccounts(directories.accounts(), kept, directories.homes()));
@@ -88,6 +91,8 @@ public final class LocalUserFiles implements UserFiles {
         this.wrongOwners = uids.map(assigned -> new WrongOwners(directories, assigned));
         this.directory =
                 new HomesDirectory(directories.homes(), uids.isPresent(), self, this::owner, this::homePath, timeouts);
+        this.groupDirectories =
+                new GroupDirectories(directories, directory, carrelUid, GroupDirectories::isSystemGroup);
         this.homes = new LocalHomeFiles(
                 directories.homes(), directory, uids.isPresent(), this::owner, this::homePath, removal);
         this.replicas = new RsyncReplicas(directory, this::owner);
@@ -95,6 +100,10 @@ public final class LocalUserFiles implements UserFiles {
 
     HomesDirectory directory() {
         return directory;
+    }
+
+    GroupDirectories groupDirectories() {
+        return groupDirectories;
     }
 
     void openIfAvailable() {
@@ -386,21 +395,38 @@ public final class LocalUserFiles implements UserFiles {
     public boolean runWorker(FileWorkers.Job job, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         Owner user = job.user();
-        Map<Instant, Path> roots =
-                timed(homes.pathOf(user), () -> job.access().usesHome() ? homeFor(job) : versionsFor(job));
+        Map<Instant, Path> roots = job.folder().isPresent()
+                ? folderFor(job, job.folder().get())
+                : timed(homes.pathOf(user), () -> job.access().usesHome() ? homeFor(job) : versionsFor(job));
         if (roots.isEmpty()) return false;
         OptionalInt uid = uids.isPresent() ? OptionalInt.of(owner(user).uid()) : OptionalInt.empty();
+        OptionalInt folderGid = job.folder().isPresent()
+                ? OptionalInt.of(
+                        groupDirectories.gidsOf(List.of(job.folder().get())).getFirst())
+                : OptionalInt.empty();
         if (!workers.tryAcquire(user, Duration.ZERO))
             throw new IOException("too many file operations are waiting for the disk");
         FileWorkerProcess worker;
         try {
-            worker = FileWorkerProcess.start(uid, job.access(), roots);
+            worker = FileWorkerProcess.start(uid, folderGid, job.access(), roots);
         } catch (IOException | RuntimeException failed) {
             workers.release(user);
             throw failed;
         }
         worker.relay(from, to, () -> workers.release(user));
         return true;
+    }
+
+    private Map<Instant, Path> folderFor(FileWorkers.Job job, GroupFolder folder)
+            throws IOException, InterruptedException {
+        if (uids.isEmpty()) throw new IOException("group folders need a Carrel that was started as root");
+        // This fails while the uid still belongs to an earlier account with the same name.
+        timed(homes.pathOf(job.user()), () -> {
+            open();
+            return homes.existingHome(new HomeRequest(job.user(), Optional.of(job.account()), true));
+        });
+        Path prepared = groupDirectories.prepare(folder);
+        return Map.of(job.version(), folder.writable() ? prepared : prepared.resolve(GroupFolder.CURRENT));
     }
 
     private Map<Instant, Path> homeFor(FileWorkers.Job job) throws IOException {

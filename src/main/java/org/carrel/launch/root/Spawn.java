@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -63,10 +64,16 @@ record Spawn(
 
     /// Returns a command prefix that switches to the uid and its primary group, without supplementary groups.
     static List<String> dropTo(int uid) {
+        return dropTo(uid, OptionalInt.empty());
+    }
+
+    static List<String> dropTo(int uid, OptionalInt supplementaryGid) {
         int gid = Uids.isInCarrelRange(uid)
                 ? uid
                 : SystemAccounts.of(uid).map(Account::gid).orElse(uid);
-        return dropTo(uid, gid);
+        return supplementaryGid.isEmpty()
+                ? dropTo(uid, gid)
+                : dropTo(uid, gid, "--groups=" + supplementaryGid.getAsInt());
     }
 
     static List<String> dropTo(int uid, int gid) {

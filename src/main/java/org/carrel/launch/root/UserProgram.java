@@ -58,7 +58,18 @@ final class UserProgram implements AutoCloseable {
     static UserProgram start(
             OptionalInt uid, List<String> program, Map<String, String> environment, Consumer<String> errorLines)
             throws IOException {
-        Process process = describe(uid, program)
+        return start(uid, OptionalInt.empty(), program, environment, errorLines);
+    }
+
+    /// @param folderGid the gid of a group folder, which becomes the program's only supplementary group
+    static UserProgram start(
+            OptionalInt uid,
+            OptionalInt folderGid,
+            List<String> program,
+            Map<String, String> environment,
+            Consumer<String> errorLines)
+            throws IOException {
+        Process process = describe(uid, folderGid, program)
                 .environment(all -> all.putAll(environment))
                 .input(Redirect.PIPE)
                 .start();
@@ -67,8 +78,12 @@ final class UserProgram implements AutoCloseable {
 
     /// Describes a program that needs no stream of input, so that the caller can run it with a deadline.
     static ChildProgram describe(OptionalInt uid, List<String> program) {
+        return describe(uid, OptionalInt.empty(), program);
+    }
+
+    private static ChildProgram describe(OptionalInt uid, OptionalInt folderGid, List<String> program) {
         List<String> command = new ArrayList<>(List.of("nice", "-n", "10"));
-        if (uid.isPresent()) command.addAll(Spawn.dropTo(uid.getAsInt()));
+        if (uid.isPresent()) command.addAll(Spawn.dropTo(uid.getAsInt(), folderGid));
         command.addAll(program);
         return ChildProgram.isolated(command).named(nameOf(program)).variable("LC_ALL", "C.UTF-8");
     }

@@ -5,8 +5,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import org.carrel.domain.Require;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
+import org.carrel.launch.GroupFolder;
 
 /// Runs the program `files.pl`, which performs one file operation with a user's own uid.
 public interface FileWorkers {
@@ -33,7 +36,16 @@ public interface FileWorkers {
     }
 
     /// @param version the time of the snapshot, which matters only for `SNAPSHOT`
-    record Job(Owner user, AccountId account, Access access, Instant version) {}
+    /// @param folder the group folder that the worker gets instead of the home. The caller checks the membership
+    record Job(Owner user, AccountId account, Access access, Instant version, Optional<GroupFolder> folder) {
+        public Job {
+            Require.require(
+                    folder.isEmpty()
+                            || access == Access.READ
+                            || access.changesHome() && folder.get().writable(),
+                    "the group folder does not allow this operation");
+        }
+    }
 
     /// Connects a worker to the streams until it exits. The end of `from` cancels the worker. The user can tamper
     /// with the worker, so its output is untrusted.

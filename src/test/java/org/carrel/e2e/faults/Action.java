@@ -1,5 +1,6 @@
 package org.carrel.e2e.faults;
 
+
 import java.util.List;
 
 /// What users and administrators do at random. An action changes the model only after the cluster has acknowledged it.
@@ -43,6 +44,8 @@ enum Action {
     UPLOAD_FILE(4, (it, at) -> it.homes.uploadFile(at, it.pick.user(at), ""), "uploadFile"),
     START_SLOW_UPLOAD(3, (it, at) -> it.uploads.start(at, it.pick.user(at)), "uploadFile"),
     RENAME_FILE(1, (it, at) -> it.homes.renameFile(at, it.pick.user(at)), "createFolder", "renameFile"),
+    COPY_FILE(1, (it, at) -> it.homes.copyFile(at, it.pick.user(at)), "copyFile"),
+    UNPACK_FILE(1, (it, at) -> it.homes.unpackFile(at, it.pick.user(at)), "unpackFile"),
     DELETE_FILE(2, (it, at) -> it.homes.deleteFile(at, it.pick.user(at)), "deleteFile"),
     RESTORE_FILE(2, (it, at) -> it.homes.restoreFile(at), "restoreFile"),
     LIST_VERSIONS(4, (it, at) -> it.homes.listVersions(at)),

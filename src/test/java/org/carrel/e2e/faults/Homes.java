@@ -1,5 +1,8 @@
 package org.carrel.e2e.faults;
 
+import java.io.ByteArrayOutputStream;
+import java.util.zip.ZipEntry;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.ZipOutputStream;
 import org.carrel.e2e.SimpleHttp;
 import org.carrel.e2e.faults.Picker.NotApplicable;
 
@@ -62,6 +66,34 @@ final class Homes {
                 .require();
         user.files.put(file, path);
         return "moved " + file + " to " + folder;
+    }
+
+    /// The original has a name that the model ignores, so only the copy satisfies the checks.
+    String copyFile(Gateway at, Account user) throws Exception {
+        String file = newFile(user);
+        String folder = "original" + model.nextNumber();
+        upload(at, user, folder + "/data", file + "\n");
+        String copy = create(at, user, "/copy", folder);
+        at.send(user, "POST", route("/rename", copy + "/data") + "&to=" + file, Map.of()).require();
+        user.files.put(file, file);
+        return "copied " + file;
+    }
+
+    String unpackFile(Gateway at, Account user) throws Exception {
+        String file = newFile(user);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            zip.putNextEntry(new ZipEntry(file));
+            zip.write((file + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+        String archive = "archive" + model.nextNumber() + ".zip";
+        upload(at, user, archive, bytes.toByteArray());
+        user.files.put(file, create(at, user, "/unpack", archive) + "/" + file);
+        return "unpacked " + file;
+    }
+
+    private static String create(Gateway at, Account user, String operation, String source) throws Exception {
+        return at.send(user, "POST", route(operation, source), Map.of()).require().json().get("path").asText();
     }
 
     /// The file may come back with a replica, so the model only stops requiring it.
@@ -142,12 +174,14 @@ final class Homes {
         return pick.any(user.files.keySet(), file -> !user.files.get(file).contains("Courses/"));
     }
 
-    static void upload(Gateway at, Account user, String path, String text) throws Exception {
+    static void upload(Gateway at, Account user, String path, String text) throws Exception { upload(at, user, path, text.getBytes(StandardCharsets.UTF_8)); }
+
+private static void upload(Gateway at, Account user, String path, byte[] content) throws Exception {
         at.upload(
                         SimpleHttp.bearer(user.tokenAt(at).orElseThrow()),
                         route("/content", path),
                         "application/octet-stream",
-                        text.getBytes(StandardCharsets.UTF_8))
+                        content)
                 .require();
     }
 

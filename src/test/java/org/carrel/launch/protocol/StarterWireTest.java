@@ -110,7 +110,11 @@ class StarterWireTest {
             new Request.DeleteAllButLog(ID),
             new Request.Engine(),
             new Request.RunWorker(new FileWorkers.Job(
-                    new UserId("ada"), new AccountId("ada~0"), FileWorkers.Access.SNAPSHOT, Instant.ofEpochMilli(7))),
+                    new UserId("ada"),
+                    new AccountId("ada~0"),
+                    FileWorkers.Access.CHANGE,
+                    Instant.ofEpochMilli(7),
+                    Optional.of(new GroupFolder("lab", true)))),
             new Request.AwaitHome(new HomeRequest(ADA, Optional.empty(), false)),
             new Request.Slurm(ADA, SlurmCommand.Query.QOS),
             new Request.HungFiles(),

@@ -451,6 +451,7 @@ class HomesStorageTest {
                 directories,
                 Optional.of(Uids.forHomes(directories, uids)),
                 FileOwner.self(),
+                FileOwner.self().uid(),
                 new UserFileDeleter(true));
         files.openIfAvailable();
         return files;

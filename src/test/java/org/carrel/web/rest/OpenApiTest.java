@@ -284,6 +284,7 @@ class OpenApiTest {
         if (route.path().text().startsWith(FileResources.FILES))
             return route.path().text()
                     + switch (route.id()) {
+                        case "listMyGroupFolders" -> "";
                         case "renameFile" -> "?path=a&to=b";
                         case "restoreFile" -> "?path=a&version=0-n1&overwrite=true";
                         default -> "?path=a";

@@ -79,6 +79,7 @@ import org.carrel.feature.courses.teaching.TeachingFixture;
 import org.carrel.feature.environments.EnvironmentRecord;
 import org.carrel.feature.environments.EnvironmentResources;
 import org.carrel.feature.environments.EnvironmentService;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.files.web.FileResources;
 import org.carrel.feature.folders.FolderContent;
@@ -297,7 +298,9 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                         () -> Audience.only(Set.of(), Set.of("trusted")),
                         audited::add)
                 .routes());
-        routes.addAll(new FileResources(new FakeAccountFiles(), WriteLimits.NONE, _ -> true, audited::add).routes());
+        routes.addAll(
+                new FileResources(new FakeAccountFiles(), GroupFolders.NONE, WriteLimits.NONE, _ -> true, audited::add)
+                        .routes());
         routes.addAll(diskQuotas.routes(audited::add));
         routes.addAll(certificates.routes());
         SecretStore secrets = new SecretStore(

@@ -15,7 +15,7 @@ import org.carrel.domain.user.AccountId;
 /// even within the home. A home that does not exist yet reads as empty, and the first change creates it. Failures that
 /// a user can act on are a [FileFailure].
 public interface AccountFiles {
-    int MAX_PAGE_ENTRIES = 1000;
+    int MAX_PAGE_ENTRIES = 10_000;
 
     /// One page of a folder. Each entry's path is its name.
     /// @param next the value of `after` for the next page, or empty on the last page
@@ -84,10 +84,6 @@ public interface AccountFiles {
 
     /// Returns the versions on all reachable nodes, newest first. Equal versions of a file are listed once.
     Versions versions(AccountId account, HomePath path) throws IOException, InterruptedException;
-
-    /// Replaces a file with an earlier version, or adds the files that a folder has lost since that version.
-    void restore(AccountId account, HomePath path, FileSource.Snapshot version)
-            throws IOException, InterruptedException;
 
     /// Writes the whole home as a tar archive, as a backup does. Writes nothing if there is no home.
     /// @return a message for each file that could not be read

@@ -20,4 +20,8 @@ public record FileEntry(HomePath path, Type type, long bytes, Instant modified, 
     public FileEntry {
         Require.require(bytes >= 0, "the size of a file cannot be negative");
     }
+
+    public FileEntry withPath(HomePath other) {
+        return new FileEntry(other, type, bytes, modified, isExecutable);
+    }
 }

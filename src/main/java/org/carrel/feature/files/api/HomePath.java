@@ -51,6 +51,20 @@ public record HomePath(String value) {
         return value.substring(value.lastIndexOf('/') + 1);
     }
 
+    public HomePath parent() {
+        return new HomePath(value.substring(0, Math.max(0, value.lastIndexOf('/'))));
+    }
+
+    /// @throws IllegalArgumentException if the result is invalid or too long
+    public HomePath resolve(String relative) {
+        return new HomePath(isRoot() ? relative : value + "/" + relative);
+    }
+
+    /// Returns whether the other path is this path or below it.
+    public boolean contains(HomePath other) {
+        return isRoot() || equals(other) || other.value.startsWith(value + "/");
+    }
+
     private static byte[] encode(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         String[] parts = text.split(ESCAPE, -1);

@@ -11,9 +11,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.carrel.cluster.Nodes;
 import org.carrel.domain.Require;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileEntries;
@@ -24,11 +26,13 @@ import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.storage.FileWorkers.Access;
 
 /// Translates the operations of [AccountFiles] into requests to a worker.
 public final class ClusterFiles implements AccountFiles {
     private static final Duration VERSIONS_TIMEOUT = Duration.ofSeconds(15);
+    private static final int MAX_KEPT_NAMES = 10;
     private static final String AFTER_FOLDER = "d";
     private static final String AFTER_FILE = "f";
 
@@ -51,13 +55,27 @@ public final class ClusterFiles implements AccountFiles {
         return files;
     }
 
+    /// Returns the same operations for a group folder, or for the home if `folder` is empty.
+    ClusterFiles in(Optional<GroupFolder> folder) throws FileFailure {
+        // A group folder does not count toward the member's quota.
+        ClusterFiles files = new ClusterFiles(folder.isPresent() ? () -> WriteLimits.NONE : limits);
+        files.start(router().withFolder(folder));
+        return files;
+    }
+
+    long remainingBytes(AccountId account) throws IOException, InterruptedException {
+        return router().folder().isPresent()
+                ? router().remainingFolderBytes(account)
+                : limits.get().remainingBytes(account);
+    }
+
     private FileRouter listingRouter() throws FileFailure {
         return router().purpose() == NodeFiles.Purpose.DEADLINE
                 ? router()
                 : router().withPurpose(NodeFiles.Purpose.LISTING);
     }
 
-    private FileRouter router() throws FileFailure {
+    FileRouter router() throws FileFailure {
         return router.orElseThrow(() -> new FileFailure(Reason.UNAVAILABLE));
     }
 
@@ -105,15 +123,11 @@ public final class ClusterFiles implements AccountFiles {
     public FileEntry describe(AccountId account, HomePath path, FileSource source)
             throws IOException, InterruptedException {
         try (WorkerConnection worker = listingRouter().open(account, source)) {
-            return withPath(worker.request("describe", path).entry(), path);
+            return worker.request("describe", path).entry().withPath(path);
         } catch (FileFailure failure) {
             ignoreMissingHome(failure, path, source);
             return new FileEntry(path, FileEntry.Type.FOLDER, 0, Instant.EPOCH, true);
         }
-    }
-
-    private static FileEntry withPath(FileEntry entry, HomePath path) {
-        return new FileEntry(path, entry.type(), entry.bytes(), entry.modified(), entry.isExecutable());
     }
 
     @Override
@@ -146,7 +160,23 @@ public final class ClusterFiles implements AccountFiles {
     @Override
     public void write(AccountId account, HomePath file, boolean replace, AccountFiles.Content content)
             throws IOException, InterruptedException {
-        writeFile(account, Access.CHANGE, content, "write", file, limits.get().remainingBytes(account), replace, false);
+        writeFile(account, Access.CHANGE, content, "write", file, remainingBytes(account), replace, false);
+    }
+
+    /// Writes a new file, in which runs of zeros take no space.
+    /// @param model a name in the same folder whose permissions the file gets, or the empty path
+    void writeCopy(AccountId account, HomePath file, boolean isExecutable, HomePath model, InputStream content)
+            throws IOException, InterruptedException {
+        writeFile(
+                account,
+                Access.RESTORE,
+                content::transferTo,
+                "write",
+                file,
+                remainingBytes(account),
+                false,
+                isExecutable,
+                model);
     }
 
     private void writeFile(AccountId account, Access access, AccountFiles.Content content, Object... request)
@@ -163,12 +193,14 @@ public final class ClusterFiles implements AccountFiles {
     @Override
     public AccountFiles.Added addTree(AccountId account, HomePath folder, FileEntries entries)
             throws IOException, InterruptedException {
-        return addTree(account, Access.CHANGE, folder, entries);
+        return addTree(account, Access.CHANGE, folder, entries, _ -> {});
     }
 
-    private AccountFiles.Added addTree(AccountId account, Access access, HomePath folder, FileEntries entries)
+    /// @param onKept receives the first few paths that were taken
+    AccountFiles.Added addTree(
+            AccountId account, Access access, HomePath folder, FileEntries entries, Consumer<HomePath> onKept)
             throws IOException, InterruptedException {
-        long remainingBytes = limits.get().remainingBytes(account);
+        long remainingBytes = remainingBytes(account);
         WorkerConnection worker = router().open(account, access);
         try (worker) {
             worker.request("add", folder, remainingBytes).expect(Frame.RESULT);
@@ -184,7 +216,9 @@ public final class ClusterFiles implements AccountFiles {
                 }
             }
             worker.send(Frame.of(Frame.END));
-            long added = Math.min(files, worker.receive().expect(Frame.RESULT).count(0));
+            Frame result = worker.receive().expect(Frame.RESULT);
+            long added = Math.min(files, result.count(0));
+            for (int i = 1; i <= MAX_KEPT_NAMES && result.hasField(i); i++) onKept.accept(result.path(i));
             return new AccountFiles.Added(added, files - added);
         } finally {
             limits.get().changed(account, worker.sentDataBytes());
@@ -193,12 +227,13 @@ public final class ClusterFiles implements AccountFiles {
 
     @Override
     public void createFolder(AccountId account, HomePath folder) throws IOException, InterruptedException {
-        if (limits.get().remainingBytes(account) <= 0) throw new FileFailure(Reason.OVER_QUOTA);
+        if (remainingBytes(account) <= 0) throw new FileFailure(Reason.OVER_QUOTA);
         change(account, "folder", folder);
     }
 
     @Override
     public void rename(AccountId account, HomePath from, HomePath to) throws IOException, InterruptedException {
+        requireOutside(from, to.parent());
         change(account, "rename", from, to);
     }
 
@@ -209,6 +244,13 @@ public final class ClusterFiles implements AccountFiles {
         } finally {
             limits.get().changed(account, 0);
         }
+    }
+
+    static void requireOutside(HomePath source, HomePath destination) throws FileFailure {
+        if (source.contains(destination))
+            throw new FileFailure(
+                    Reason.WRONG_TYPE,
+                    Message.of("files.into-itself", "a folder cannot be moved or copied into itself"));
     }
 
     private void change(AccountId account, Object... request) throws IOException, InterruptedException {
@@ -254,7 +296,7 @@ public final class ClusterFiles implements AccountFiles {
                 if (!entry.path().value().matches("[0-9]{1,14}")) throw Frame.invalid();
                 Instant at = Instant.ofEpochMilli(Long.parseLong(entry.path().value()));
                 versions.add(new AccountFiles.Version(
-                        new FileSource.Snapshot(response.getKey(), at), at, withPath(entry, path)));
+                        new FileSource.Snapshot(response.getKey(), at), at, entry.withPath(path)));
             }
         versions.sort(Comparator.comparing(AccountFiles.Version::at));
         // Of equal versions, the oldest is kept, because the newest may be the replica, which is about to be renamed.
@@ -265,28 +307,6 @@ public final class ClusterFiles implements AccountFiles {
                 .reversed();
         return new Versions(
                 distinct, router().nodes().silentWithHomes(router().views().current(), responses, NodeFiles.class));
-    }
-
-    @Override
-    public void restore(AccountId account, HomePath path, FileSource.Snapshot version)
-            throws IOException, InterruptedException {
-        FileEntry entry = describe(account, path, version);
-        if (entry.type() == FileEntry.Type.FOLDER)
-            try (FileTree tree = readTree(account, path, version)) {
-                addTree(account, Access.RESTORE, path, tree);
-            }
-        else
-            try (InputStream content = read(account, path, version)) {
-                writeFile(
-                        account,
-                        Access.RESTORE,
-                        content::transferTo,
-                        "write",
-                        path,
-                        limits.get().remainingBytes(account),
-                        true,
-                        entry.isExecutable());
-            }
     }
 
     @Override

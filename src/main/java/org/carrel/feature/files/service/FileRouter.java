@@ -21,8 +21,10 @@ import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileFailure.Reason;
 import org.carrel.feature.files.api.FileSource;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.homes.api.HomeLocator;
 import org.carrel.feature.homes.api.ReplicaLocator;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.storage.FileWorkers.Access;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /// Starts an operation on the node that has the requested copy of a home.
 /// @param sharedHomesNode this node, if it can reach every home through a shared file system
 /// @param purpose the purpose of the operations that this router starts
+/// @param folder the group folder that takes the place of the home
 public record FileRouter(
         Accounts accounts,
         HomeLocator homes,
@@ -37,12 +40,28 @@ public record FileRouter(
         Views views,
         Nodes nodes,
         Optional<NodeName> sharedHomesNode,
-        NodeFiles.Purpose purpose) {
+        NodeFiles.Purpose purpose,
+        GroupFolders folders,
+        Optional<GroupFolder> folder) {
     private static final Logger log = LoggerFactory.getLogger(FileRouter.class);
     private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(3);
 
     FileRouter withPurpose(NodeFiles.Purpose other) {
-        return new FileRouter(accounts, homes, replicas, views, nodes, sharedHomesNode, other);
+        return new FileRouter(accounts, homes, replicas, views, nodes, sharedHomesNode, other, folders, folder);
+    }
+
+    FileRouter withFolder(Optional<GroupFolder> other) {
+        return new FileRouter(accounts, homes, replicas, views, nodes, sharedHomesNode, purpose, folders, other);
+    }
+
+    long remainingFolderBytes(AccountId member) throws IOException, InterruptedException {
+        NodeName node = homeNode(member);
+        try {
+            return nodes.at(node).api(NodeFiles.class).remainingBytes(member, folder.orElseThrow());
+        } catch (IOException failed) {
+            log.warn("could not measure a group folder node={} cause={}", node, failed.toString());
+            throw new FileFailure(Reason.UNAVAILABLE);
+        }
     }
 
     /// Returns the home's owner. A removed account has none, because it must not lead to the home of the user who
@@ -117,9 +136,9 @@ public record FileRouter(
         }
     }
 
-    private static WorkerConnection connect(NodeFiles node, NodeFiles.Start request)
-            throws IOException, InterruptedException {
-        NodeFiles.Started started = node.start(request);
+    private WorkerConnection connect(NodeFiles node, NodeFiles.Start request) throws IOException, InterruptedException {
+        NodeFiles.Started started =
+                folder.isPresent() ? node.startInFolder(request, folder.get()) : node.start(request);
         String id = started.id();
         if (id == null) throw new FileFailure(Reason.UNAVAILABLE, String.valueOf(started.refusal()));
         return new WorkerConnection(
@@ -142,7 +161,10 @@ public record FileRouter(
     }
 
     private NodeName homeNode(AccountId account) throws FileFailure, InterruptedException {
-        Optional<NodeName> known = homes.locations().of(user(account)).or(() -> sharedHomesNode);
+        Owner user = user(account);
+        Optional<NodeName> known = folder.flatMap(folders::nodeOf)
+                .or(() -> homes.locations().of(user))
+                .or(() -> sharedHomesNode);
         if (known.isPresent()) return known.get();
         View view = views.current();
         Map<NodeName, NodeFiles.Offer> offers = nodes.all(

@@ -91,11 +91,19 @@ record Frame(int type, byte[] payload) {
         expect(ENTRY);
         try {
             return new FileEntry(
-                    HomePath.of(field(4).getBytes(StandardCharsets.ISO_8859_1)),
+                    path(4),
                     FileEntry.Type.valueOf(field(0)),
                     count(1),
                     Instant.ofEpochSecond(Math.clamp(Long.parseLong(field(2)), 0, MAX_EPOCH_SECOND)),
                     count(3) == 1);
+        } catch (IllegalArgumentException _) {
+            throw invalid();
+        }
+    }
+
+    HomePath path(int index) throws FileFailure {
+        try {
+            return HomePath.of(field(index).getBytes(StandardCharsets.ISO_8859_1));
         } catch (IllegalArgumentException _) {
             throw invalid();
         }

@@ -13,13 +13,17 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import org.carrel.auth.identity.Accounts;
+import org.carrel.base.Closer;
 import org.carrel.base.KeyedPermits;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
 import org.carrel.feature.files.api.FileFailure.Reason;
+import org.carrel.feature.files.api.GroupFolders;
+import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.HomeLocator;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.storage.FileWorkers;
 import org.carrel.launch.storage.FileWorkers.Access;
 import org.carrel.launch.storage.HomeFiles;
@@ -36,6 +40,8 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
             HomeGuard guard,
             HomeLocator locator,
             Accounts accounts,
+            GroupFolders folders,
+            WriteLimits quotas,
             IntSupplier rank,
             Duration queueTimeout) {}
 
@@ -57,6 +63,28 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
 
     @Override
     public NodeFiles.Started start(NodeFiles.Start request) throws InterruptedException {
+        return start(request, Optional.empty());
+    }
+
+    @Override
+    public NodeFiles.Started startInFolder(NodeFiles.Start request, GroupFolder folder) throws InterruptedException {
+        return start(request, Optional.of(folder));
+    }
+
+    @Override
+    public long remainingBytes(AccountId member, GroupFolder folder) throws IOException, InterruptedException {
+        if (parts.quotas().limitBytes(storageOf(folder)).isEmpty()) return Long.MAX_VALUE;
+        try (Closer uses = new Closer()) {
+            parts.folders().open(member, folder, uses);
+            return parts.quotas().remainingBytes(storageOf(folder));
+        }
+    }
+
+    private AccountId storageOf(GroupFolder folder) {
+        return parts.accounts().ofHome(folder.owner()).orElseThrow();
+    }
+
+    private NodeFiles.Started start(NodeFiles.Start request, Optional<GroupFolder> folder) throws InterruptedException {
         Owner user = FileRouter.ownerOf(parts.accounts(), new AccountId(request.account()))
                 .orElse(null);
         if (user == null)
@@ -65,7 +93,8 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
                 user,
                 parts.accounts().ofHome(user).orElseThrow(),
                 request.access(),
-                Instant.ofEpochMilli(request.versionMillis()));
+                Instant.ofEpochMilli(request.versionMillis()),
+                folder);
         KeyedPermits<Owner> permits = limits.of(request);
         if (!permits.tryAcquire(user, parts.queueTimeout()))
             return new NodeFiles.Started(null, "too many file operations are running; try again in a moment");
@@ -75,6 +104,8 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
         operation.start(user, (from, to) -> request.isArchive() ? pack(job, to) : runWorker(job, from, to), () -> {
             running.remove(id);
             permits.release(user);
+            if (folder.isPresent() && job.access().changesHome())
+                parts.quotas().changed(storageOf(folder.get()), operation.receivedBytes());
         });
         return new NodeFiles.Started(id, null);
     }
@@ -90,7 +121,10 @@ public final class LocalNodeFiles implements NodeFiles, AutoCloseable {
     private List<String> runWorker(FileWorkers.Job job, InputStream from, OutputStream to)
             throws IOException, InterruptedException {
         Access access = job.access();
-        try (Closeable _ = access.usesHome() ? parts.guard().use(job.user(), access.changesHome()) : () -> {}) {
+        try (Closer uses = new Closer()) {
+            if (job.folder().isPresent())
+                parts.folders().open(job.account(), job.folder().get(), uses);
+            else if (access.usesHome()) uses.add(parts.guard().use(job.user(), access.changesHome()));
             if (!parts.workers().runWorker(job, from, to)) {
                 if (access.changesHome())
                     throw new IOException("the home directory does not exist yet; start a session to create it");

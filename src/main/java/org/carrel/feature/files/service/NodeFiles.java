@@ -3,6 +3,7 @@ package org.carrel.feature.files.service;
 import java.io.IOException;
 import java.util.List;
 import org.carrel.domain.user.AccountId;
+import org.carrel.launch.GroupFolder;
 import org.carrel.launch.storage.FileWorkers.Access;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,12 @@ public interface NodeFiles {
     Offer offer(AccountId account) throws IOException, InterruptedException;
 
     Started start(Start request) throws IOException, InterruptedException;
+
+    /// This is a call of its own, because Carrel 0.10.0 would ignore a new field and change the home instead.
+    Started startInFolder(Start request, GroupFolder folder) throws IOException, InterruptedException;
+
+    /// Returns the rest of a group folder's quota. Only the folder's node can measure the folder.
+    long remainingBytes(AccountId member, GroupFolder folder) throws IOException, InterruptedException;
 
     /// @return false if the worker has ended, in which case its output gives the reason
     boolean write(String id, byte[] bytes) throws IOException, InterruptedException;

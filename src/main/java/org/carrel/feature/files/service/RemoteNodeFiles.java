@@ -3,6 +3,7 @@ package org.carrel.feature.files.service;
 import java.io.IOException;
 import java.time.Duration;
 import org.carrel.domain.user.AccountId;
+import org.carrel.launch.GroupFolder;
 import org.carrel.peer.rpc.NodeCall;
 import org.carrel.peer.rpc.NodeMessages;
 import org.carrel.peer.rpc.NodeProtocol;
@@ -21,6 +22,12 @@ public record RemoteNodeFiles(RemoteNode node) implements NodeFiles {
 
     public record Written(boolean isAccepted) {}
 
+    public record FolderStart(NodeFiles.Start start, String folder, boolean writable) {}
+
+    public record FolderMember(String account, String folder) {}
+
+    public record Space(long remainingBytes) {}
+
     private interface Handler<Q, A> {
         A handle(NodeFiles files, Q request) throws IOException, InterruptedException;
     }
@@ -29,6 +36,17 @@ public record RemoteNodeFiles(RemoteNode node) implements NodeFiles {
             call("offer", Id.class, NodeFiles.Offer.class, (files, it) -> files.offer(new AccountId(it.id())));
     private static final NodeCall<NodeFiles.Start, NodeFiles.Started> START =
             call("start", NodeFiles.Start.class, NodeFiles.Started.class, NodeFiles::start);
+    private static final NodeCall<FolderStart, NodeFiles.Started> START_IN_FOLDER = call(
+            "start-in-folder",
+            FolderStart.class,
+            NodeFiles.Started.class,
+            (files, it) -> files.startInFolder(it.start(), new GroupFolder(it.folder(), it.writable())));
+    private static final NodeCall<FolderMember, Space> FOLDER_SPACE = call(
+            "folder-space",
+            FolderMember.class,
+            Space.class,
+            (files, it) ->
+                    new Space(files.remainingBytes(new AccountId(it.account()), new GroupFolder(it.folder(), true))));
     private static final NodeCall<Input, Written> WRITE =
             call("write", Input.class, Written.class, (files, it) -> new Written(files.write(it.id(), it.bytes())));
     private static final NodeCall<Id, NodeFiles.Output> READ =
@@ -52,7 +70,7 @@ public record RemoteNodeFiles(RemoteNode node) implements NodeFiles {
     }
 
     public static void addTo(NodeProtocol protocol) {
-        protocol.add(OFFER, START, WRITE, READ, FINISH);
+        protocol.add(OFFER, START, START_IN_FOLDER, FOLDER_SPACE, WRITE, READ, FINISH);
         protocol.addClient(NodeFiles.class, "files of users", RemoteNodeFiles::new);
     }
 
@@ -64,6 +82,18 @@ public record RemoteNodeFiles(RemoteNode node) implements NodeFiles {
     @Override
     public NodeFiles.Started start(NodeFiles.Start request) throws IOException, InterruptedException {
         return node.call(START, request, TIMEOUT);
+    }
+
+    @Override
+    public NodeFiles.Started startInFolder(NodeFiles.Start request, GroupFolder folder)
+            throws IOException, InterruptedException {
+        return node.call(START_IN_FOLDER, new FolderStart(request, folder.name(), folder.writable()), TIMEOUT);
+    }
+
+    @Override
+    public long remainingBytes(AccountId member, GroupFolder folder) throws IOException, InterruptedException {
+        return node.call(FOLDER_SPACE, new FolderMember(member.value(), folder.name()), WRITE_TIMEOUT)
+                .remainingBytes();
     }
 
     @Override

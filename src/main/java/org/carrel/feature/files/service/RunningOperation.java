@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.base.BytePipe;
 import org.carrel.base.Threads;
 import org.carrel.domain.user.Owner;
@@ -28,6 +29,7 @@ final class RunningOperation {
     private final BytePipe output = new BytePipe(NodeFiles.MAX_PIECE_BYTES);
     private final CountDownLatch canceled = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
+    private final AtomicLong receivedBytes = new AtomicLong();
     private volatile long lastCallNanos = System.nanoTime();
     private volatile NodeFiles.Output end = failure("the file operation was interrupted; try again");
 
@@ -68,7 +70,12 @@ final class RunningOperation {
         return new NodeFiles.Output(new byte[0], true, message, List.of());
     }
 
+    long receivedBytes() {
+        return receivedBytes.get();
+    }
+
     boolean write(byte[] bytes) {
+        receivedBytes.addAndGet(bytes.length);
         lastCallNanos = System.nanoTime();
         try {
             input.write(bytes, 0, bytes.length);

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.carrel.base.BulkInputStream;
+import org.carrel.domain.text.Message;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileFailure.Reason;
@@ -60,6 +61,20 @@ final class WorkerConnection extends BulkInputStream {
     Frame request(Object... fields) throws IOException {
         Frame.of(Frame.REQUEST, fields).writeTo(unsent);
         return receive();
+    }
+
+    /// Starts an operation that accepts further requests. Carrel 0.10.0 has no such operations, and denies them.
+    void startInteractive(Object... fields) throws IOException {
+        try {
+            request(fields).expect(Frame.RESULT);
+        } catch (FileFailure failure) {
+            if (failure.reason() != Reason.DENIED) throw failure;
+            throw new FileFailure(
+                    Reason.UNAVAILABLE,
+                    Message.of(
+                            "files.old-node",
+                            "the node with these files must be upgraded first; ask an administrator"));
+        }
     }
 
     void send(Frame frame) throws IOException {

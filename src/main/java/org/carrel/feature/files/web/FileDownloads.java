@@ -7,6 +7,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import org.carrel.base.file.ZipWriter;
 import org.carrel.base.http.Answer;
@@ -17,6 +19,8 @@ import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
+import org.carrel.feature.files.service.FileManager;
+import org.carrel.launch.GroupFolder;
 
 /// Opens a file, or a folder as a ZIP archive. The source is opened before the response starts, so that a failure to
 /// open it has its own status.
@@ -26,11 +30,13 @@ final class FileDownloads {
 
     private FileDownloads() {}
 
-    static Answer.Download open(AccountFiles files, AccountId account, HomePath path, FileSource source)
+    static Answer.Download open(AccountFiles files, FileManager.Place place, FileSource source)
             throws IOException, InterruptedException {
+        AccountId account = place.account();
+        HomePath path = place.path();
         FileEntry entry = files.describe(account, path, source);
         if (entry.type() == FileEntry.Type.FOLDER) {
-            String name = path.isRoot() ? "home" : path.name();
+            String name = path.isRoot() ? place.folder().map(GroupFolder::name).orElse("home") : path.name();
             FileTree tree = files.readTree(account, path, source);
             return new Answer.Download(
                     name + ".zip", OptionalLong.empty(), out -> zip(name, entry.modified(), tree, out), tree);
@@ -43,6 +49,18 @@ final class FileDownloads {
                 mayChange ? OptionalLong.empty() : OptionalLong.of(entry.bytes()),
                 content::transferTo,
                 content);
+    }
+
+    /// Opens some entries of a folder as one ZIP archive.
+    static Answer.Download openSelection(
+            AccountFiles files, AccountId account, HomePath folder, List<HomePath> paths, FileSource source)
+            throws IOException, InterruptedException {
+        List<FileEntry> entries = new ArrayList<>();
+        for (HomePath path : paths) entries.add(files.describe(account, path, source));
+        String name = folder.isRoot() ? "files" : folder.name();
+        SelectedEntries selection = new SelectedEntries(files, account, source, entries);
+        return new Answer.Download(
+                name + ".zip", OptionalLong.empty(), out -> zip(name, Instant.now(), selection, out), selection);
     }
 
     private static void zip(String folder, Instant modified, FileEntries entries, OutputStream out) throws IOException {

@@ -1,8 +1,10 @@
 package org.carrel.feature.files.web;
 
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.carrel.base.audit.Audit;
@@ -10,19 +12,24 @@ import org.carrel.base.http.Answer;
 import org.carrel.domain.Excerpts;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
-import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Principal;
 import org.carrel.feature.files.api.AccountFiles;
 import org.carrel.feature.files.api.FileEntry;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileSource;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.feature.files.service.FileManager;
+import org.carrel.feature.files.service.FileManager.Place;
+import org.carrel.feature.files.web.FileJson.CreatedFiles;
+import org.carrel.feature.files.web.FileJson.DeletedFiles;
 import org.carrel.feature.files.web.FileJson.FileInfo;
 import org.carrel.feature.files.web.FileJson.FileUsage;
 import org.carrel.feature.files.web.FileJson.FileVersions;
 import org.carrel.feature.files.web.FileJson.FolderPage;
+import org.carrel.feature.files.web.FileJson.MemberFolder;
 import org.carrel.web.rest.ApiCall;
 import org.carrel.web.rest.ApiRefusal;
 import org.carrel.web.rest.Route;
@@ -30,101 +37,117 @@ import org.carrel.web.rest.Route.Parameter.Type;
 import org.carrel.web.rest.Route.Shape;
 
 /// The REST routes for the caller's own files. No route takes a user name, so administrators also reach only their own
-/// home. Paths are query parameters, because proxies normalize the path of a URL.
+/// home and group folders. Paths are query parameters, because proxies normalize the path of a URL.
 /// @param mayAdd whether a user may add files
-public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Principal> mayAdd, Audit audit) {
+public record FileResources(
+        FileManager manager, GroupFolders folders, WriteLimits limits, Predicate<Principal> mayAdd, Audit audit) {
     public static final String FILES = "/api/v1/files";
     private static final long MAX_UPLOAD_BYTES = 100L << 30;
     private static final int MAX_AUDITED_PATH_CHARS = 200;
+    private static final int DEFAULT_PAGE_ENTRIES = 1000;
+    private static final String KEPT_HEADER = "X-Carrel-Kept";
     private static final String VERSION = "an earlier version, from the list of versions";
+    private static final String NO_SPACE = "there is not enough space";
     private static final String OVERWRITE = "whether to replace an existing file";
 
-    /// Handles a call for a path in the caller's home.
     private interface Operation {
-        Answer apply(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException;
+        Answer apply(FileCall call) throws IOException, InterruptedException;
     }
 
     public List<Route> routes() {
         return List.of(
-                route(
+                anywhere(
                         this::list,
-                        Route.get(FILES, "listFiles", "List a folder in your home")
+                        Route.get(FILES, "listFiles", "List a folder")
                                 .parameter("version", Type.TEXT, VERSION)
                                 .parameter("after", Type.TEXT, "the field `next` of the previous page")
-                                .answers(200, FolderPage.class, "up to 1,000 entries, folders first")),
-                route(
+                                .parameter("limit", Type.INTEGER, "the page size: 1,000 by default, at most 10,000")
+                                .answers(200, FolderPage.class, "a page of entries, folders first")),
+                anywhere(
                         this::download,
                         Route.get(FILES + "/content", "downloadFile", "Download a file or folder")
                                 .parameter("version", Type.TEXT, VERSION)
+                                .parameter("names", Type.TEXT, "only these entries of the folder, separated by `/`")
                                 .answers(200, new Shape.Binary(), "the file, or the folder as a ZIP archive")),
                 route(
+                        FileResources::groupFolders,
+                        Route.get(FILES + "/group-folders", "listMyGroupFolders", "List your group folders")
+                                .answersList(MemberFolder.class, "the folders of your groups")),
+                withPath(
                         this::usage,
                         Route.get(FILES + "/usage", "getFileUsage", "Measure your home or a folder")
                                 .answers(200, FileUsage.class, "the disk space used, and your quota")),
-                route(
+                withPath(
                         this::largest,
                         Route.get(FILES + "/largest", "listLargestFiles", "List the largest entries of a folder")
                                 .answersList(FileInfo.class, "the entries with their total disk space, largest first")),
-                route(
+                withPath(
                         this::versions,
                         Route.get(FILES + "/versions", "listFileVersions", "List earlier versions of a file or folder")
                                 .answers(200, FileVersions.class, "the versions, newest first")),
-                change(
-                        "upload",
+                withPath(
+                        this::deleted,
+                        Route.get(FILES + "/deleted", "listDeletedFiles", "List the deleted files below a folder")
+                                .answers(200, DeletedFiles.class, "the entries that exist only in earlier versions")),
+                anywhere(
                         this::upload,
-                        Route.post(FILES + "/content", "uploadFile", "Upload a file and create its folders")
+                        change(Route.post(FILES + "/content", "uploadFile", "Upload a file and create its folders"))
                                 .fileBody("application/octet-stream")
                                 .parameter("overwrite", Type.BOOLEAN, OVERWRITE)),
-                change(
-                        "create-folder",
-                        this::createFolder,
-                        Route.post(FILES + "/folders", "createFolder", "Create a folder")),
-                change(
-                        "rename",
+                anywhere(this::createFolder, change(Route.post(FILES + "/folders", "createFolder", "Create a folder"))),
+                anywhere(
                         this::rename,
-                        Route.post(FILES + "/rename", "renameFile", "Rename or move a file or folder")
+                        change(Route.post(FILES + "/rename", "renameFile", "Rename or move a file or folder"))
                                 .parameter("to", Type.TEXT, "the new path")),
-                change(
-                        "restore",
+                anywhere(this::copy, creation(Route.post(FILES + "/copy", "copyFile", "Copy a file or folder"))),
+                anywhere(this::unpack, creation(Route.post(FILES + "/unpack", "unpackFile", "Unpack a ZIP archive"))),
+                withPath(
                         this::restore,
-                        Route.post(FILES + "/restore", "restoreFile", "Restore a file, or a folder's missing files")
+                        change(Route.post(
+                                        FILES + "/restore",
+                                        "restoreFile",
+                                        "Restore a file, or a folder's missing files"))
                                 .parameter("version", Type.TEXT, VERSION)
-                                .parameter("overwrite", Type.BOOLEAN, OVERWRITE)),
-                change("delete", this::delete, Route.delete(FILES, "deleteFile", "Delete a file or a whole folder")));
+                                .parameter("overwrite", Type.BOOLEAN, OVERWRITE + ", which is kept under a new name")),
+                anywhere(this::delete, change(Route.delete(FILES, "deleteFile", "Delete a file or a whole folder"))));
+    }
+
+    private static Route.Builder change(Route.Builder route) {
+        return route.answersNoContent("the change was made").fails(413, NO_SPACE);
+    }
+
+    private static Route.Builder creation(Route.Builder route) {
+        return route.parameter("to", Type.TEXT, "the folder that receives the result; empty for the top folder")
+                .parameter("to-folder", Type.TEXT, "the group folder that contains `to`; empty for your home")
+                .answers(200, CreatedFiles.class, "the new file or folder, which never replaces another")
+                .fails(413, NO_SPACE);
+    }
+
+    private Route anywhere(Operation operation, Route.Builder route) {
+        return withPath(operation, route.parameter("folder", Type.TEXT, "a group folder to use instead of your home"));
+    }
+
+    private Route withPath(Operation operation, Route.Builder route) {
+        return route(
+                operation,
+                route.parameter("path", Type.TEXT, "a path relative to your home; empty for the home itself")
+                        .fails(404, "the file, folder or version does not exist")
+                        .fails(409, "the name is taken, or the operation is not possible for this file")
+                        .fails(503, "your home is not available right now"));
     }
 
     /// The rule requires the scope `use`, with which a token could also reach the files through a session.
-    private static Route route(Operation operation, Route.Builder route) {
-        return route.requires(AccessRule.PAGE)
-                .parameter("path", Type.TEXT, "a path relative to your home; empty for the home itself")
-                .fails(404, "the file, folder or version does not exist")
-                .fails(409, "the name is taken, or the operation is not possible for this file")
-                .fails(503, "your home is not available right now")
-                .handledBy(call -> {
-                    if (!AccessPolicy.mayUseOwnFiles(call.request().requester()))
-                        throw call.refuse(403, "only users have files; send a user's token");
-                    AccountId account =
-                            call.users().accounts().idOf(call.caller().person());
-                    try {
-                        return operation.apply(
-                                call, account, call.value("path", HomePath::new).orElse(HomePath.ROOT));
-                    } catch (FileFailure failure) {
-                        throw refusal(call, failure);
-                    }
-                });
-    }
-
-    private Route change(String action, Operation operation, Route.Builder route) {
-        Operation audited = (call, account, path) -> {
-            if (path.isRoot()) throw call.refuse(400, "path: is required");
-            Answer answer = operation.apply(call, account, path);
-            audit.note(call.auditEntry(Audit.EventType.FILE_CHANGED)
-                    .with("action", action)
-                    .with("path", Excerpts.printable(path.value(), MAX_AUDITED_PATH_CHARS))
-                    .withRequest(call.head()));
-            return answer;
-        };
-        return route(audited, route.answersNoContent("the change was made").fails(413, "there is not enough space"));
+    private Route route(Operation operation, Route.Builder route) {
+        return route.requires(AccessRule.PAGE).handledBy(call -> {
+            if (!AccessPolicy.mayUseOwnFiles(call.request().requester()))
+                throw call.refuse(403, "only users have files; send a user's token");
+            AccountId account = call.users().accounts().idOf(call.caller().person());
+            try {
+                return operation.apply(new FileCall(call, account, folders, mayAdd));
+            } catch (FileFailure failure) {
+                throw refusal(call, failure);
+            }
+        });
     }
 
     private static ApiRefusal refusal(ApiCall call, FileFailure failure) {
@@ -135,17 +158,18 @@ public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Pr
             case OVER_QUOTA, DISK_FULL -> 413;
             case UNAVAILABLE -> 503;
         };
-        String code = failure.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
-        return call.refuse(status, code, failure.message());
+        return call.refuse(status, FileJson.code(failure.reason()), failure.message());
     }
 
-    private Answer list(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        String after = call.parameter("after").orElse("");
+    private Answer list(FileCall call) throws IOException, InterruptedException {
+        Place place = call.place();
+        String after = call.api().parameter("after").orElse("");
+        int limit = call.api().number("limit", DEFAULT_PAGE_ENTRIES, 1, AccountFiles.MAX_PAGE_ENTRIES);
         AccountFiles.Page page;
         try {
-            page = files.list(account, path, source(call), after, AccountFiles.MAX_PAGE_ENTRIES);
+            page = manager.filesAt(place).list(call.account(), place.path(), call.source(), after, limit);
         } catch (IllegalArgumentException invalid) {
-            throw call.refuse(400, "after: must be the field `next` of the previous page");
+            throw call.api().refuse(400, "after: must be the field `next` of the previous page");
         }
         return ApiCall.json(
                 200,
@@ -154,81 +178,131 @@ public record FileResources(AccountFiles files, WriteLimits limits, Predicate<Pr
                         page.next().orElse(null)));
     }
 
-    private Answer download(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        return FileDownloads.open(files, account, path, source(call));
+    private Answer download(FileCall call) throws IOException, InterruptedException {
+        Place place = call.place();
+        AccountFiles files = manager.filesAt(place);
+        Optional<List<HomePath>> selection = call.selection(place.path());
+        return selection.isPresent()
+                ? FileDownloads.openSelection(files, call.account(), place.path(), selection.get(), call.source())
+                : FileDownloads.open(files, place, call.source());
     }
 
-    private Answer usage(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        OptionalLong limit = limits.limitBytes(account);
-        return ApiCall.json(
-                200, new FileUsage(files.measure(account, path).bytes(), limit.isPresent() ? limit.getAsLong() : null));
-    }
-
-    private Answer largest(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        return ApiCall.items(files.measure(account, path).largest().stream()
-                .map(FileInfo::of)
+    private static Answer groupFolders(FileCall call) {
+        return ApiCall.items(call.groupFolders(call.api().caller()).stream()
+                .map(it -> new MemberFolder(it.name(), it.writable()))
                 .toList());
     }
 
-    private Answer versions(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        return ApiCall.json(200, FileVersions.of(files.versions(account, path)));
+    private Answer usage(FileCall call) throws IOException, InterruptedException {
+        OptionalLong limit = limits.limitBytes(call.account());
+        return ApiCall.json(200, new FileUsage(measure(call).bytes(), limit.isPresent() ? limit.getAsLong() : null));
     }
 
-    private Answer upload(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        requireMayAdd(call);
-        call.recheckWith(mayAdd);
-        files.write(
-                account,
-                path,
-                call.flag("overwrite"),
-                out -> call.request().body(MAX_UPLOAD_BYTES).transferTo(out));
+    private Answer largest(FileCall call) throws IOException, InterruptedException {
+        return ApiCall.items(measure(call).largest().stream().map(FileInfo::of).toList());
+    }
+
+    private AccountFiles.Usage measure(FileCall call) throws IOException, InterruptedException {
+        Place place = call.place();
+        return manager.filesAt(place).measure(call.account(), place.path());
+    }
+
+    private Answer versions(FileCall call) throws IOException, InterruptedException {
+        Place place = call.place();
+        return ApiCall.json(200, FileVersions.of(manager.filesAt(place).versions(call.account(), place.path())));
+    }
+
+    private Answer deleted(FileCall call) throws IOException, InterruptedException {
+        Place place = call.place();
+        return ApiCall.json(200, DeletedFiles.of(manager.deleted(call.account(), place.path())));
+    }
+
+    private Answer upload(FileCall call) throws IOException, InterruptedException {
+        Place place = call.forAdding(call.entry());
+        AccountFiles.Content body =
+                out -> call.api().request().body(MAX_UPLOAD_BYTES).transferTo(out);
+        manager.filesAt(place).write(call.account(), place.path(), call.api().flag("overwrite"), body);
+        audit.note(entry(call, "upload", place));
         return Answer.empty(204);
     }
 
-    private Answer createFolder(ApiCall call, AccountId account, HomePath path)
-            throws IOException, InterruptedException {
-        requireMayAdd(call);
-        files.createFolder(account, path);
+    private Answer createFolder(FileCall call) throws IOException, InterruptedException {
+        Place place = call.forAdding(call.entry());
+        manager.filesAt(place).createFolder(call.account(), place.path());
+        audit.note(entry(call, "create-folder", place));
         return Answer.empty(204);
     }
 
-    private Answer rename(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        files.rename(
-                account, path, call.value("to", HomePath::new).orElseThrow(() -> call.refuse(400, "to: is required")));
+    private Answer rename(FileCall call) throws IOException, InterruptedException {
+        Place place = call.forChanging(call.entry());
+        HomePath to = call.api()
+                .value("to", HomePath::new)
+                .orElseThrow(() -> call.api().refuse(400, "to: is required"));
+        manager.filesAt(place).rename(call.account(), place.path(), to);
+        audit.note(entry(call, "rename", place).with("target", excerpt(to)));
         return Answer.empty(204);
     }
 
-    private Answer restore(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        requireMayAdd(call);
-        if (!(source(call) instanceof FileSource.Snapshot version)) throw call.refuse(400, "version: is required");
-        if (!call.flag("overwrite") && isFile(account, path)) throw new FileFailure(FileFailure.Reason.EXISTS);
-        files.restore(account, path, version);
-        return Answer.empty(204);
+    private Answer copy(FileCall call) throws IOException, InterruptedException {
+        Place source = call.entry();
+        Place destination = call.destination();
+        return created(entry(call, "copy", source), destination, manager.copy(source, destination));
     }
 
-    private boolean isFile(AccountId account, HomePath path) throws IOException, InterruptedException {
+    private Answer unpack(FileCall call) throws IOException, InterruptedException {
+        Place archive = call.entry();
+        Place destination = call.destination();
+        return created(
+                entry(call, "unpack", archive), destination, manager.unpack(archive, destination, call.language()));
+    }
+
+    private Answer created(Audit.Entry entry, Place destination, FileManager.Created created) {
+        audit.note(withFolder(entry, "target-folder", destination).with("target", excerpt(created.path())));
+        return ApiCall.json(200, CreatedFiles.of(created));
+    }
+
+    private Answer restore(FileCall call) throws IOException, InterruptedException {
+        Place place = call.forAdding(call.entry());
+        if (!(call.source() instanceof FileSource.Snapshot version))
+            throw call.api().refuse(400, "version: is required");
+        if (!call.api().flag("overwrite") && isFile(place)) throw new FileFailure(FileFailure.Reason.EXISTS);
+        Optional<HomePath> kept = manager.restore(call.account(), place.path(), version);
+        audit.note(entry(call, "restore", place));
+        if (kept.isEmpty()) return Answer.empty(204);
+        // The released status has no body.
+        String name = URLEncoder.encode(kept.get().name(), StandardCharsets.UTF_8);
+        return Answer.empty(204).with(KEPT_HEADER, name.replace("+", "%20"));
+    }
+
+    private boolean isFile(Place place) throws IOException, InterruptedException {
         try {
-            return files.describe(account, path, FileSource.HOME).type() != FileEntry.Type.FOLDER;
+            FileEntry entry = manager.filesAt(place).describe(place.account(), place.path(), FileSource.HOME);
+            return entry.type() != FileEntry.Type.FOLDER;
         } catch (FileFailure failure) {
             if (failure.reason() == FileFailure.Reason.NOT_FOUND) return false;
             throw failure;
         }
     }
 
-    private Answer delete(ApiCall call, AccountId account, HomePath path) throws IOException, InterruptedException {
-        files.delete(account, path);
+    private Answer delete(FileCall call) throws IOException, InterruptedException {
+        Place place = call.forChanging(call.entry());
+        manager.filesAt(place).delete(call.account(), place.path());
+        audit.note(entry(call, "delete", place));
         return Answer.empty(204);
     }
 
-    private void requireMayAdd(ApiCall call) {
-        if (!mayAdd.test(call.caller()))
-            throw call.refuse(
-                    403,
-                    "no-file-apps",
-                    Message.of("files.no-file-apps", "you cannot add files, because none of your apps keeps files"));
+    private static Audit.Entry entry(FileCall call, String action, Place place) {
+        return withFolder(call.api().auditEntry(Audit.EventType.FILE_CHANGED), "folder", place)
+                .with("action", action)
+                .with("path", excerpt(place.path()))
+                .withRequest(call.api().head());
     }
 
-    private static FileSource source(ApiCall call) {
-        return call.<FileSource>value("version", FileSource.Snapshot::parse).orElse(FileSource.HOME);
+    private static Audit.Entry withFolder(Audit.Entry entry, String field, Place place) {
+        return place.folder().map(it -> entry.with(field, it.name())).orElse(entry);
+    }
+
+    private static String excerpt(HomePath path) {
+        return Excerpts.printable(path.value(), MAX_AUDITED_PATH_CHARS);
     }
 }

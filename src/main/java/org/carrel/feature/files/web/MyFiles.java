@@ -8,8 +8,9 @@ import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.app.App;
 import org.carrel.domain.user.Principal;
-import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.feature.files.service.FileManager;
 import org.carrel.server.NodeContext;
 import org.carrel.server.WebServices;
 import org.carrel.web.page.PageResponses;
@@ -20,10 +21,10 @@ import org.carrel.web.page.Tab;
 public final class MyFiles {
     private MyFiles() {}
 
-    public static void start(NodeContext node, WebServices web, AccountFiles files) {
+    public static void start(NodeContext node, WebServices web, FileManager files, GroupFolders folders) {
         Predicate<Principal> mayAdd = who -> AccessPolicy.mayAddFiles(who, appsWithHomes(node));
         WriteLimits limits = node.extensions.find(WriteLimits.class).orElse(WriteLimits.NONE);
-        web.addRoutes(new FileResources(files, limits, mayAdd, node.audit).routes());
+        web.addRoutes(new FileResources(files, folders, limits, mayAdd, node.audit).routes());
         web.addPages(pages(web.responses));
         web.addTab(Tab.main("files", 20).onlyFor(mayAdd));
     }

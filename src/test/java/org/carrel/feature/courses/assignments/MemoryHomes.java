@@ -189,11 +189,6 @@ final class MemoryHomes implements AccountFiles {
     }
 
     @Override
-    public void restore(AccountId account, HomePath path, FileSource.Snapshot version) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public List<String> pack(AccountId account, OutputStream to) {
         throw new UnsupportedOperationException();
     }

@@ -255,14 +255,14 @@ class AccountFilesTest {
         write("work/a", "the second");
         files.delete(ada, path("work/sparse"));
         fixture.snapshot("ada");
-        files.restore(ada, path("work"), folder);
+        fixture.manager().restore(ada, path("work"), folder);
         assertThat(home.resolve("work/a")).hasContent("the second");
         assertThat(home.resolve("work/sparse")).hasSize(4 << 20);
         assertThat(files.measure(ada, ROOT).bytes()).isLessThan(1 << 20);
         List<AccountFiles.Version> versions =
                 files.versions(ada, path("work/a")).items();
         assertThat(versions).hasSize(2);
-        files.restore(ada, path("work/a"), versions.getLast().source());
+        fixture.manager().restore(ada, path("work/a"), versions.getLast().source());
         assertThat(home.resolve("work/a")).hasContent("first");
         assertFails(Reason.NOT_FOUND, () -> tree(new FileSource.Snapshot(folder.node(), Instant.EPOCH)));
     }

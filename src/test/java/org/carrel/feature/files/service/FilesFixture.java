@@ -23,6 +23,7 @@ import org.carrel.domain.placement.HomeLocations;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.homes.api.HomeGuard;
 import org.carrel.feature.homes.api.ReplicaLocator;
@@ -65,6 +66,8 @@ public final class FilesFixture implements AutoCloseable {
                 HomeGuard.SHARED,
                 () -> locations,
                 users,
+                GroupFolders.NONE,
+                WriteLimits.NONE,
                 () -> 0,
                 queueTimeout));
         Node node = new FakeNode() {
@@ -86,7 +89,9 @@ public final class FilesFixture implements AutoCloseable {
                     return node;
                 },
                 Optional.empty(),
-                NodeFiles.Purpose.TRANSFER));
+                NodeFiles.Purpose.TRANSFER,
+                GroupFolders.NONE,
+                Optional.empty()));
     }
 
     void addAbsentNode(String name) {
@@ -95,6 +100,10 @@ public final class FilesFixture implements AutoCloseable {
 
     public AccountFiles files() {
         return files;
+    }
+
+    public FileManager manager() {
+        return new ClusterFileManager(files);
     }
 
     public AccountId account(String name) {

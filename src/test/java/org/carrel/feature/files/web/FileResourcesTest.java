@@ -16,8 +16,11 @@ import org.carrel.base.audit.Audit;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Request.AuthMethod;
 import org.carrel.domain.access.AccessPolicy;
+import org.carrel.domain.user.AccountId;
+import org.carrel.feature.files.api.GroupFolders;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.files.service.FilesFixture;
+import org.carrel.launch.GroupFolder;
 import org.carrel.support.TestRequest;
 import org.carrel.web.rest.Reauthenticator;
 import org.carrel.web.rest.RestApi;
@@ -35,6 +38,12 @@ class FileResourcesTest {
     private static FilesFixture homes;
     private final RestApiFixture rest = new RestApiFixture();
     private final List<Audit.Entry> audited = new ArrayList<>();
+    private final GroupFolders folders = new GroupFolders() {
+        @Override
+        public List<GroupFolder> of(AccountId member) {
+            return List.of(new GroupFolder("data", false));
+        }
+    };
     private boolean mayAdd = true;
 
     @BeforeAll
@@ -48,7 +57,7 @@ class FileResourcesTest {
     }
 
     private Answer send(TestRequest request) throws Exception {
-        var resources = new FileResources(homes.files(), WriteLimits.NONE, _ -> mayAdd, audited::add);
+        var resources = new FileResources(homes.manager(), folders, WriteLimits.NONE, _ -> mayAdd, audited::add);
         return new RestApi(resources.routes(), rest, UserStatuses.NONE, new Reauthenticator(rest, rest, rest), "test")
                 .answer(request.with(ApiProtocol.CSRF_HEADER, rest.tokenFor(request)));
     }
@@ -86,19 +95,54 @@ class FileResourcesTest {
     void an_archive_names_the_links_that_it_omits() throws Exception {
         Path folder = Files.createDirectory(homes.home("ada").resolve("data"));
         Files.createSymbolicLink(folder.resolve("link"), Files.writeString(folder.resolve("a"), "text"));
-        Answer.Download download = (Answer.Download) send(request("GET", "/content?path=data"));
-        Path archive = directory.resolve(download.fileName());
-        try (var _ = download.source();
-                var out = Files.newOutputStream(archive)) {
-            download.content().writeTo(out);
-        }
-        try (ZipFile zip = new ZipFile(archive.toFile())) {
+        try (ZipFile zip = download("?path=data")) {
             assertThat(zip.stream().map(ZipEntry::getName)).containsExactly("data/", "data/a", "data-omitted.txt");
             assertThat(zip.getInputStream(zip.getEntry("data-omitted.txt")))
                     .asString(StandardCharsets.UTF_8)
                     .endsWith("data/link\n");
         }
         assertThat(status(request("GET", "/content?path=data/link"))).isEqualTo(409);
+    }
+
+    @Test
+    void a_selection_is_downloaded_as_one_archive() throws Exception {
+        Path folder = homes.home("ada").resolve("some");
+        Files.createDirectories(folder.resolve("sub"));
+        for (String name : List.of("a", "b", "sub/c")) Files.writeString(folder.resolve(name), name);
+        try (ZipFile zip = download("?path=some&names=sub/a/a")) {
+            assertThat(zip.stream().map(ZipEntry::getName))
+                    .containsExactly("some/", "some/sub/", "some/sub/c", "some/a");
+            assertThat(zip.getInputStream(zip.getEntry("some/sub/c"))).hasContent("sub/c");
+        }
+        assertThat(status(request("GET", "/content?path=some&names=a/.."))).isEqualTo(400);
+    }
+
+    private ZipFile download(String query) throws Exception {
+        Answer.Download download = (Answer.Download) send(request("GET", "/content" + query));
+        Path archive = directory.resolve(download.fileName());
+        try (var _ = download.source();
+                var out = Files.newOutputStream(archive)) {
+            download.content().writeTo(out);
+        }
+        return new ZipFile(archive.toFile());
+    }
+
+    @Test
+    void a_group_folder_needs_the_membership_on_the_gateway_and_on_its_node() throws Exception {
+        assertThat(status(request("GET", "?folder=other"))).isEqualTo(404);
+        assertThat(post("/copy?path=a&to-folder=other")).isEqualTo(404);
+        assertThat(status(request("GET", "?folder=data"))).isEqualTo(503);
+    }
+
+    @Test
+    void a_read_only_group_folder_has_no_changes_and_no_versions() throws Exception {
+        for (String target : List.of("/content?", "/folders?", "/rename?to=b&", "/copy?to-", "/unpack?to-"))
+            assertThat(post(target + "folder=data&path=a")).as(target).isEqualTo(403);
+        assertThat(status(request("DELETE", "?folder=data&path=a"))).isEqualTo(403);
+        for (String target : List.of("?version=0-n1&", "/versions?", "/deleted?"))
+            assertThat(status(request("GET", target + "folder=data")))
+                    .as(target)
+                    .isEqualTo(400);
     }
 
     @Test
@@ -122,9 +166,10 @@ class FileResourcesTest {
     void a_user_without_an_app_that_keeps_files_can_delete_but_not_add() throws Exception {
         mayAdd = AccessPolicy.mayAddFiles(request("GET", "").principal().orElseThrow(), List.of());
         Path file = Files.writeString(homes.home("ada").resolve("left"), "");
-        for (String target : List.of("/content", "/folders", "/restore"))
+        for (String target : List.of("/content", "/folders", "/restore", "/copy", "/unpack"))
             assertThat(post(target + "?path=b")).as(target).isEqualTo(403);
         assertThat(status(request("DELETE", "?path=left"))).isEqualTo(204);
         assertThat(file).doesNotExist();
+        assertThat(status(request("GET", "?folder=data"))).isEqualTo(404);
     }
 }

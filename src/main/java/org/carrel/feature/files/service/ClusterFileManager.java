@@ -1,0 +1,184 @@
+package org.carrel.feature.files.service;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.carrel.base.KeyedPermits;
+import org.carrel.domain.text.Message;
+import org.carrel.domain.user.AccountId;
+import org.carrel.feature.files.api.AccountFiles;
+import org.carrel.feature.files.api.FileEntries;
+import org.carrel.feature.files.api.FileEntry;
+import org.carrel.feature.files.api.FileFailure;
+import org.carrel.feature.files.api.FileFailure.Reason;
+import org.carrel.feature.files.api.FileSource;
+import org.carrel.feature.files.api.FileTree;
+import org.carrel.feature.files.api.HomePath;
+import org.carrel.launch.storage.FileWorkers.Access;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Combines the operations of [ClusterFiles]. One worker reads while another writes, so the source and the
+/// destination can be on different nodes (ADR 120).
+public final class ClusterFileManager implements FileManager {
+    private static final Logger log = LoggerFactory.getLogger(ClusterFileManager.class);
+
+    private final ClusterFiles homes;
+    /// Two copies by one user could each use up the rest of the quota. In total, copies and searches need fewer
+    /// workers than a node allows, so they cannot all be waiting for their second worker.
+    private final KeyedPermits<AccountId> copies = new KeyedPermits<>(1, 12);
+
+    private final KeyedPermits<AccountId> searches = new KeyedPermits<>(1, 4);
+
+    public ClusterFileManager(ClusterFiles homes) {
+        this.homes = homes;
+    }
+
+    @Override
+    public ClusterFiles filesAt(Place place) throws FileFailure {
+        return homes.in(place.folder());
+    }
+
+    @Override
+    public Created copy(Place source, Place intoFolder) throws IOException, InterruptedException {
+        if (source.folder().equals(intoFolder.folder())) ClusterFiles.requireOutside(source.path(), intoFolder.path());
+        try (Closeable _ = acquire(copies, source.account())) {
+            FileEntry entry = filesAt(source).describe(source.account(), source.path(), FileSource.HOME);
+            return entry.type() == FileEntry.Type.FOLDER
+                    ? copyFolder(source, intoFolder)
+                    : copyFile(source, entry, intoFolder);
+        }
+    }
+
+    private Created copyFile(Place source, FileEntry entry, Place into) throws IOException, InterruptedException {
+        HomePath created = FreeName.ofFile(into.path(), source.path().name()).claim("", target -> {
+            try (InputStream content = filesAt(source).read(source.account(), source.path(), FileSource.HOME)) {
+                filesAt(into).writeCopy(into.account(), target, entry.isExecutable(), HomePath.ROOT, content);
+            }
+        });
+        return new Created(created, 1, 0, List.of());
+    }
+
+    private Created copyFolder(Place source, Place into) throws IOException, InterruptedException {
+        long remainingBytes = filesAt(into).remainingBytes(into.account());
+        TreeSize size = new TreeSize();
+        SkippedEntries skipped = new SkippedEntries();
+        try (FileTree tree = filesAt(source).readTree(source.account(), source.path(), FileSource.HOME)) {
+            return createFolder(into, source.path().name(), skipped, () -> {
+                Optional<FileEntries.Item> item = tree.next();
+                if (item.isPresent()) count(item.get().entry(), size, skipped);
+                size.requireAtMost(remainingBytes);
+                return item;
+            });
+        }
+    }
+
+    private static void count(FileEntry entry, TreeSize size, SkippedEntries skipped) throws FileFailure {
+        if (entry.type() == FileEntry.Type.FOLDER) size.addFolder();
+        else size.addFile(entry.bytes());
+        switch (entry.type()) {
+            case FILE, FOLDER -> {}
+            case LINK -> skipped.add(entry.path().value(), Skipped.Cause.LINK);
+            case OTHER, UNREADABLE -> skipped.add(entry.path().value(), Skipped.Cause.UNREADABLE);
+        }
+    }
+
+    @Override
+    public Created unpack(Place archive, Place intoFolder, Locale language) throws IOException, InterruptedException {
+        try (Closeable _ = acquire(copies, archive.account());
+                WorkerConnection worker = filesAt(archive).router().open(archive.account(), Access.READ);
+                ZipReader zip = new ZipReader(SeekableFile.open(worker, archive.path()), language)) {
+            ZipTree tree = new ZipTree(zip);
+            tree.size().requireAtMost(filesAt(intoFolder).remainingBytes(intoFolder.account()));
+            String name = tree.onlyFolder().orElse(archive.path().name().replaceFirst("(?i)(?<=[^.])\\.zip\\z", ""));
+            SkippedEntries skipped = new SkippedEntries();
+            return createFolder(intoFolder, name, skipped, tree.entries(skipped));
+        }
+    }
+
+    /// The folder gets its name only when it is complete. After a crash, its name says that it is incomplete.
+    private Created createFolder(Place parent, String name, SkippedEntries skipped, FileEntries entries)
+            throws IOException, InterruptedException {
+        ClusterFiles files = filesAt(parent);
+        AccountId account = parent.account();
+        FreeName free = FreeName.ofFolder(parent.path(), name);
+        HomePath incomplete = free.claim("incomplete", path -> files.createFolder(account, path));
+        try {
+            AccountFiles.Added added =
+                    files.addTree(account, Access.RESTORE, incomplete, entries, skipped::nameDuplicate);
+            return skipped.result(free.claim("", path -> files.rename(account, incomplete, path)), added);
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            discard(parent.at(incomplete));
+            throw failed;
+        }
+    }
+
+    private void discard(Place incomplete) throws InterruptedException {
+        // A canceled request must still clean up.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            filesAt(incomplete).delete(incomplete.account(), incomplete.path());
+        } catch (IOException failed) {
+            log.warn(
+                    "could not delete an incomplete copy account={} cause={}", incomplete.account(), failed.toString());
+        } finally {
+            if (wasInterrupted) Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public Optional<HomePath> restore(AccountId account, HomePath path, FileSource.Snapshot version)
+            throws IOException, InterruptedException {
+        FileEntry entry = homes.describe(account, path, version);
+        if (entry.type() != FileEntry.Type.FOLDER) return restoreFile(account, entry, version);
+        try (FileTree tree = homes.readTree(account, path, version)) {
+            homes.addTree(account, Access.RESTORE, path, tree, _ -> {});
+            return Optional.empty();
+        }
+    }
+
+    /// The current file is renamed, not copied, so it also keeps what a session writes in the meantime.
+    private Optional<HomePath> restoreFile(AccountId account, FileEntry entry, FileSource.Snapshot version)
+            throws IOException, InterruptedException {
+        HomePath path = entry.path();
+        FreeName.Attempt write = target -> {
+            try (InputStream content = homes.read(account, path, version)) {
+                homes.writeCopy(account, target, entry.isExecutable(), new HomePath(path.name()), content);
+            }
+        };
+        try {
+            write.create(path);
+            return Optional.empty();
+        } catch (FileFailure failure) {
+            if (failure.reason() != Reason.EXISTS) throw failure;
+        }
+        if (homes.describe(account, path, FileSource.HOME).type() != FileEntry.Type.FILE)
+            throw new FileFailure(Reason.WRONG_TYPE);
+        FreeName free = FreeName.ofFile(path.parent(), path.name());
+        HomePath restored = free.claim("restored", write);
+        HomePath kept = free.claim("before restore", target -> homes.rename(account, path, target));
+        homes.rename(account, restored, path);
+        return Optional.of(kept);
+    }
+
+    @Override
+    public Deleted deleted(AccountId account, HomePath folder) throws IOException, InterruptedException {
+        try (Closeable _ = acquire(searches, account)) {
+            // An unavailable home must be an error, not an empty list.
+            homes.describe(account, HomePath.ROOT, FileSource.HOME);
+            return DeletedSearch.run(homes.router(), account, folder);
+        }
+    }
+
+    private static Closeable acquire(KeyedPermits<AccountId> permits, AccountId account)
+            throws FileFailure, InterruptedException {
+        if (!permits.tryAcquire(account, LocalNodeFiles.QUEUE_TIMEOUT))
+            throw new FileFailure(
+                    Reason.UNAVAILABLE,
+                    Message.of("files.busy", "other file operations are still running; try again in a moment"));
+        return () -> permits.release(account);
+    }
+}

@@ -1,0 +1,266 @@
+package org.carrel.feature.files.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.zip.Zip64Mode;
+import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
+import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
+import org.carrel.domain.machine.NodeName;
+import org.carrel.domain.user.AccountId;
+import org.carrel.feature.files.api.FileSource;
+import org.carrel.feature.files.api.HomePath;
+import org.carrel.feature.files.api.WriteLimits;
+import org.carrel.feature.files.service.FileManager.Created;
+import org.carrel.feature.files.service.FileManager.Place;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Copies, unpacks and restores with the real worker.
+class FileManagerTest {
+    /// The offsets of fields in an entry of a ZIP archive's central directory.
+    private static final int FLAGS_AND_METHOD = 8;
+
+    private static final int CRC = 16;
+    private static final int SIZE = 24;
+
+    @TempDir
+    Path directory;
+
+    private FilesFixture fixture;
+    private FileManager manager;
+    private AccountId ada;
+    private Path home;
+
+    @BeforeEach
+    void open() throws Exception {
+        fixture = new FilesFixture(directory);
+        manager = fixture.manager();
+        ada = fixture.account("ada");
+        home = fixture.home("ada");
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        fixture.close();
+    }
+
+    @Test
+    void a_copy_takes_a_free_name_and_reports_links() throws Exception {
+        Files.createSymbolicLink(write("work/a.tar.gz", "a").resolveSibling("link"), Path.of("a.tar.gz"));
+        assertThat(manager.copy(at("work/a.tar.gz"), at("work")).path().value()).isEqualTo("work/a (2).tar.gz");
+        assertThat(skipped(manager.copy(at("work"), at("")))).containsExactly("LINK link");
+        assertThat(filesIn("work (2)")).containsExactly("a (2).tar.gz", "a.tar.gz");
+        assertThatThrownBy(() -> manager.copy(at("work"), at("work/sub"))).hasMessageContaining("into itself");
+    }
+
+    @Test
+    void a_long_name_is_shortened_between_characters() throws Exception {
+        assertThat(FreeName.ofFile(HomePath.ROOT, "😀".repeat(63) + ".R")
+                        .claim("x", _ -> {})
+                        .value())
+                .isEqualTo("😀".repeat(62) + " (x).R");
+    }
+
+    @Test
+    void tiny_files_and_implied_folders_count_toward_the_quota() throws Exception {
+        for (String name : List.of("a", "b", "c", "d")) write("work/" + name, "x");
+        zip("UTF-8", "a/b/c/d");
+        fixture.limitWith(new WriteLimits() {
+            @Override
+            public long remainingBytes(AccountId account) {
+                return 3 * 4096;
+            }
+        });
+        assertThatThrownBy(() -> manager.copy(at("work"), at(""))).hasMessageContaining("quota");
+        assertThatThrownBy(this::unpack).hasMessageContaining("quota");
+        assertThat(home.toFile().list()).containsExactlyInAnyOrder("work", "data.zip");
+    }
+
+    @Test
+    void an_archive_from_macos_gets_composed_names_and_keeps_an_existing_folder() throws Exception {
+        Path mine = write("Thèse/été.R", "mine");
+        zip("UTF-8", "The\u0300se/", "The\u0300se/e\u0301te\u0301.R", "The\u0300se/.DS_Store", "__MACOSX/._x");
+        assertThat(skipped(unpack())).isEmpty();
+        assertThat(filesIn("Thèse (2)")).containsExactly("été.R");
+        assertThat(mine).hasContent("mine");
+    }
+
+    @Test
+    void an_archive_from_windows_has_a_code_page_and_backslashes() throws Exception {
+        zip("IBM850", "Données\\vide\\", "Données\\Øl.csv", "lisez-moi");
+        unpack();
+        assertThat(filesIn("data")).containsExactly("Données/Øl.csv", "lisez-moi");
+        assertThat(home.resolve("data/Données/vide")).isEmptyDirectory();
+        // The second byte of this character is a backslash.
+        assertThat(ZipNames.decode("表".getBytes(Charset.forName("windows-31j")), ByteBuffer.allocate(0), Locale.JAPAN))
+                .isEqualTo("表");
+    }
+
+    @Test
+    void zip64_deflate64_and_unicode_fields_are_read() throws Exception {
+        // Without long repetitions, Deflate is also valid Deflate64.
+        byte[] content = new byte[200_000];
+        new Random(1).nextBytes(content);
+        try (var zip = new ZipArchiveOutputStream(home.resolve("data.zip"))) {
+            zip.setUseZip64(Zip64Mode.Always);
+            zip.setEncoding("IBM866");
+            zip.setCreateUnicodeExtraFields(ZipArchiveOutputStream.UnicodeExtraFieldPolicy.ALWAYS);
+            zip.putArchiveEntry(new ZipArchiveEntry("данные"));
+            zip.write(content);
+            zip.closeArchiveEntry();
+        }
+        changeLastEntry(FLAGS_AND_METHOD, 9 << 16);
+        unpack();
+        assertThat(Arrays.mismatch(Files.readAllBytes(home.resolve("data/данные")), content))
+                .isEqualTo(-1);
+    }
+
+    @Test
+    void links_escaping_names_and_duplicates_are_left_out_and_named() throws Exception {
+        zip("UTF-8", "../up", "..\\back", "/absolute", "C:\\drive", "link", "link/x", "a", "./a", "a/below");
+        assertThat(skipped(unpack()))
+                .containsExactly(
+                        "INVALID_NAME ../up",
+                        "INVALID_NAME ../back",
+                        "INVALID_NAME /absolute",
+                        "INVALID_NAME C:/drive",
+                        "LINK link",
+                        "DUPLICATE a",
+                        "DUPLICATE a/below");
+        assertThat(filesIn("")).containsExactly("data.zip", "data/a", "data/link/x");
+        assertThat(home.resolve("data/a")).hasContent("a");
+    }
+
+    @Test
+    void a_refused_archive_leaves_nothing() throws Exception {
+        assertRefused(SIZE, Integer.MAX_VALUE, "would expand to 2048 MiB");
+        assertRefused(SIZE, 1, "damaged");
+        assertRefused(CRC, 0, "damaged");
+        assertRefused(FLAGS_AND_METHOD, 1, "password");
+        assertRefused(FLAGS_AND_METHOD, 14 << 16, "compression method");
+        write("data.zip", "<html>Sign in to download this file</html>");
+        assertThatThrownBy(this::unpack).hasMessageContaining("not a ZIP archive");
+    }
+
+    @Test
+    void a_worker_of_an_earlier_version_asks_for_an_upgrade() {
+        fixture.workers = (_, _, to) -> {
+            Frame.of(Frame.FAILURE, "DENIED").writeTo(to);
+            return true;
+        };
+        assertThatThrownBy(this::unpack).hasMessageContaining("upgraded");
+    }
+
+    @Test
+    void each_restore_keeps_the_file_that_it_replaces() throws Exception {
+        Path file = Files.setAttribute(write("a.R", "saved"), "unix:mode", 0644);
+        var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
+        for (String text : List.of("first", "second")) {
+            write("a.R", text);
+            manager.restore(ada, new HomePath("a.R"), version);
+        }
+        assertThat(filesIn("")).hasSize(3);
+        assertThat(file).hasContent("saved");
+        assertThat(Files.getAttribute(file, "unix:mode")).isEqualTo(0100644);
+        assertThat(home.resolve("a (before restore).R")).hasContent("first");
+        assertThat(home.resolve("a (before restore 2).R")).hasContent("second");
+    }
+
+    @Test
+    void deleted_files_are_found_in_subfolders_with_their_newest_version() throws Exception {
+        for (String name : List.of("early", "0/é", "0/z", "0/late", "gone/a", ".cache/x")) write(name, "old");
+        fixture.snapshot("ada");
+        Files.delete(home.resolve("early"));
+        write("0/late", "newer");
+        fixture.snapshot("ada");
+        for (String name : List.of("0/late", "0/z", "gone/a", "gone", ".cache/x")) Files.delete(home.resolve(name));
+        fixture.addAbsentNode("n9");
+        FileManager.Deleted deleted = manager.deleted(ada, HomePath.ROOT);
+        assertThat(deleted.items())
+                .extracting(it -> it.entry().path().value())
+                .containsExactly("0/late", "0/z", "early", "gone");
+        assertThat(deleted.isComplete()).isTrue();
+        assertThat(deleted.silent()).containsExactly("n9");
+        manager.restore(ada, new HomePath("0/late"), deleted.items().getFirst().source());
+        assertThat(home.resolve("0/late")).hasContent("newer");
+    }
+
+    private void assertRefused(int field, int value, String message) throws IOException {
+        zip("UTF-8", "first", "second");
+        changeLastEntry(field, value);
+        assertThatThrownBy(this::unpack).hasMessageContaining(message);
+        assertThat(home.toFile().list()).containsExactly("data.zip");
+    }
+
+    /// Writes `data.zip` with data descriptors and without the flag for UTF-8. Each file contains its name.
+    private void zip(String encoding, String... names) throws IOException {
+        try (var zip = new ZipArchiveOutputStream(Files.newOutputStream(home.resolve("data.zip")))) {
+            zip.setEncoding(encoding);
+            zip.setUseLanguageEncodingFlag(false);
+            for (String name : names) {
+                // The library would replace the backslashes.
+                ZipArchiveEntry entry = new ZipArchiveEntry(name) {
+                    @Override
+                    public String getName() {
+                        return name;
+                    }
+                };
+                if (name.equals("link")) entry.setUnixMode(0120777);
+                zip.putArchiveEntry(entry);
+                zip.write(name.getBytes(StandardCharsets.UTF_8));
+                zip.closeArchiveEntry();
+            }
+        }
+    }
+
+    private void changeLastEntry(int field, int value) throws IOException {
+        byte[] bytes = Files.readAllBytes(home.resolve("data.zip"));
+        int header = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("PK\1\2");
+        ByteBuffer.wrap(bytes).putInt(header + field, Integer.reverseBytes(value));
+        Files.write(home.resolve("data.zip"), bytes);
+    }
+
+    private Created unpack() throws Exception {
+        return manager.unpack(at("data.zip"), at(""), Locale.FRANCE);
+    }
+
+    private static List<String> skipped(Created created) {
+        assertThat(created.skippedCount()).isEqualTo(created.skipped().size());
+        return created.skipped().stream()
+                .map(it -> it.cause() + " " + it.name())
+                .toList();
+    }
+
+    private Place at(String path) {
+        return new Place(ada, Optional.empty(), new HomePath(path));
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(home.resolve(name).getParent());
+        return Files.writeString(home.resolve(name), text);
+    }
+
+    private List<String> filesIn(String folder) throws IOException {
+        Path top = home.resolve(folder);
+        try (Stream<Path> all = Files.walk(top)) {
+            return all.filter(it -> !Files.isDirectory(it))
+                    .map(it -> top.relativize(it).toString())
+                    .sorted()
+                    .toList();
+        }
+    }
+}
