@@ -31,7 +31,11 @@ export function url(base, parameters) {
   return query ? `${base}?${query}` : base;
 }
 
-export const downloadUrl = (/** @type {string} */ path, version = "") => url("/api/v1/files/content", { path, version });
+/**
+ * @param {Place & { version?: string }} place
+ * @param {string[]} [names] only these entries of the folder
+ */
+export const downloadUrl = ({ path, folder, version }, names = []) => url("/api/v1/files/content", { path, folder, version, names: names.join("/") });
 
 export const isConflict = (/** @type {unknown} */ error) => error instanceof Trouble && error.word === "exists";
 

@@ -1,78 +1,159 @@
-// The dialogs of My files. Each action returns whether it changed a file.
+// The actions of My files, and their dialogs. Each action returns whether it may have changed a file.
 import { get, post, remove } from "./api.js";
 import { confirm, dialog } from "./dialogs.js";
 import { h } from "./dom.js";
-import { downloadUrl, EXPECTED, isConflict, join, messageOf, printable, url } from "./filepaths.js";
+import { runBatch } from "./filebatch.js";
+import { downloadUrl, EXPECTED, isValidName, join, MAX_NAME, messageOf, printable, url } from "./filepaths.js";
+import { savedTime } from "./filetable.js";
+import { pickFolder } from "./folderpicker.js";
 import { toast } from "./frame.js";
-import { at, bytes, t } from "./words.js";
+import { bytes, n, t } from "./words.js";
 
-const MAX_NAME = 255;
+/** @typedef {import("./filelisting.js").Row} Row */
+/** @typedef {import("./filepaths.js").Place} Place */
+/** @typedef {import("./filetable.js").GroupFolder} GroupFolder */
 
-/** @param {string} parent */
-export function createFolder(parent) {
-  return askForName(t("files.new-folder"), t("files.create"), "", (name) => post(url("/files/folders", { path: join(parent, name) })));
+const MAX_DOWNLOAD_NAMES = 500;
+/** Reverse proxies commonly refuse a request line of more than 8 KiB. */
+const MAX_URL_LENGTH = 8000;
+
+const parentOf = (/** @type {Place} */ { path, folder }) => ({ path: join(...path.split("/").slice(0, -1)), folder });
+const nameOf = (/** @type {string} */ path) => path.slice(path.lastIndexOf("/") + 1);
+const labelOf = (/** @type {Place} */ { path, folder = "" }) => printable(join(folder, path)) || t("picker.home");
+const subjectOf = (/** @type {Row[]} */ rows) => ({ name: rows.length === 1 ? printable(rows[0].name) : n("files.count", rows.length) });
+const renameTo = (/** @type {Place} */ { path, folder }, /** @type {string} */ to) => post(url("/files/rename", { path, folder, to }));
+
+/** @param {Place} parent */
+export function createFolder({ path, folder }) {
+  return askForName(t("files.new-folder"), t("files.create"), "", (name) => post(url("/files/folders", { path: join(path, name), folder })));
+}
+
+/** @param {Row} row */
+export function rename(row) {
+  return askForName(t("files.rename"), t("files.rename"), row.name, async (name) => name === row.name || renameTo(row, join(parentOf(row).path, name)));
 }
 
 /**
- * @param {string} parent
- * @param {string} oldName
+ * @param {Row[]} rows
+ * @param {import("./filelisting.js").View} view
  */
-export function rename(parent, oldName) {
-  return askForName(t("files.rename"), t("files.rename"), oldName, async (name) => name === oldName || post(url("/files/rename", { path: join(parent, oldName), to: join(parent, name) })));
+export function download(rows, view) {
+  const href = rows.length === 1 ? downloadUrl(rows[0]) : downloadUrl(view, rows.map(({ name }) => name));
+  if (rows.length > MAX_DOWNLOAD_NAMES || href.length > MAX_URL_LENGTH) toast(t("files.download-many"), "bad");
+  else h("a", { href, download: true }).click();
+  return false;
 }
 
 /**
- * @param {string} path
- * @param {boolean} isFolder
+ * @param {Row[]} rows
+ * @param {GroupFolder[]} groupFolders
  */
-export async function deleteEntry(path, isFolder) {
-  const name = printable(path);
-  if (!(await confirm(t("files.delete-title", { name }), t(isFolder ? "files.delete-folder" : "files.delete-file"), t("files.delete")))) return false;
-  await remove(url("/files", { path }));
-  toast(t("files.deleted", { name }));
-  return true;
+export async function move(rows, groupFolders) {
+  const title = t("files.move-title", subjectOf(rows));
+  const start = parentOf(rows[0]);
+  const note = groupFolders.some(({ writable }) => writable) ? t("files.move-text") : "";
+  const to = await pickFolder({ title, verb: t("files.move-here"), start, note, refusal: ({ path }) => path === start.path && t("files.move-same") });
+  if (!to) return false;
+  return runBatch(title, rows, (row) => renameTo(row, join(to.path, row.name)), (count) => n("files.moved", count, { folder: labelOf(to) }));
 }
 
 /**
- * @param {string} path
- * @param {string} version
- * @param {boolean} isFolder
+ * @param {Row[]} rows
+ * @param {GroupFolder[]} groupFolders
  */
-export async function restore(path, version, isFolder) {
-  const name = printable(path);
-  try {
-    await post(url("/files/restore", { path, version }));
-  } catch (error) {
-    if (isFolder || !isConflict(error)) throw error;
-    if (!(await confirm(t("files.replace-title", { name }), t("files.restore-text"), t("files.replace")))) return false;
-    await post(url("/files/restore", { path, version, overwrite: true }));
-  }
-  toast(t(isFolder ? "files.restored-folder" : "files.restored", { name }));
-  return true;
+export async function copy(rows, groupFolders) {
+  const title = t("files.copy-title", subjectOf(rows));
+  const to = await pickDestination(title, t("files.copy-here"), rows[0], groupFolders);
+  if (!to) return false;
+  const copyOne = async (/** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
+    const name = nameOf((await create("/files/copy", row, to, note)).path);
+    if (name !== row.name) note(t("files.copy-renamed", { name: printable(row.name), copy: printable(name) }));
+  };
+  return runBatch(title, rows, copyOne, (count) => n("files.copied", count, { folder: labelOf(to) }));
+}
+
+/**
+ * @param {Row} archive
+ * @param {boolean} isWritable whether the archive's own folder can receive the files
+ * @param {GroupFolder[]} groupFolders
+ */
+export async function unpack(archive, isWritable, groupFolders) {
+  const title = t("files.unpack-title", subjectOf([archive]));
+  const to = isWritable ? parentOf(archive) : await pickDestination(title, t("files.unpack"), archive, groupFolders);
+  if (!to) return false;
+  let created = { path: "", files: 0 };
+  const unpackOne = async (/** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
+    created = await create("/files/unpack", row, to, note);
+  };
+  return runBatch(title, [archive], unpackOne, () => n("files.unpacked", created.files, { folder: labelOf({ ...to, path: created.path }) }));
+}
+
+/**
+ * @param {string} title
+ * @param {string} verb
+ * @param {Place} source
+ * @param {GroupFolder[]} all
+ */
+function pickDestination(title, verb, source, all) {
+  const groupFolders = all.filter(({ writable }) => writable).map(({ name }) => name);
+  return pickFolder({ title, verb, groupFolders, start: !source.folder || groupFolders.includes(source.folder) ? parentOf(source) : { path: "" } });
+}
+
+/**
+ * @param {string} route
+ * @param {Row} source
+ * @param {Place} to
+ * @param {(text: string) => void} note
+ */
+async function create(route, { name, path, folder }, to, note) {
+  const created = await (await post(url(route, { path, folder, to: to.path, "to-folder": to.folder }))).json();
+  if (created.skippedCount > 0) note(n("files.left-out", created.skippedCount, { name: printable(name) }));
+  for (const entry of created.skipped) note(t("files.note", { name: printable(entry.name), text: t(`files.skipped.${entry.reason}`) }));
+  return created;
+}
+
+/** @param {Row[]} rows */
+export async function deleteAll(rows) {
+  const warnings = [rows.some(({ type }) => type === "folder") && t("files.delete-folder"), t(rows[0].folder ? "files.delete-shared" : "files.delete-text")];
+  if (!(await confirm(t("files.delete-title", subjectOf(rows)), warnings.filter(Boolean).join(" "), t("files.delete")))) return false;
+  return runBatch(t("files.delete"), rows, ({ path, folder }) => remove(url("/files", { path, folder })), (count) => n("files.removed", count));
+}
+
+/** @param {{ name: string, path: string, type: string, version?: string }[]} rows */
+export function restore(rows) {
+  const restoreOne = async (/** @type {(typeof rows)[0]} */ { name, path, version }, /** @type {(text: string) => void} */ note) => {
+    const kept = (await post(url("/files/restore", { path, version, overwrite: true }))).headers.get("X-Carrel-Kept");
+    if (kept) note(t("files.kept", { name: printable(name), kept: printable(decodeURIComponent(kept)) }));
+  };
+  const hint = rows.some(({ type }) => type === "folder") ? ` ${t("files.restored-folder")}` : "";
+  return runBatch(t("files.restore"), rows, restoreOne, (count) => n("files.restored", count) + hint);
 }
 
 /** @param {string} path of a file or a folder */
 export async function showVersions(path) {
   const { items, silent = [] } = await get(url("/files/versions", { path }), ...EXPECTED);
-  const item = (/** @type {{ version: string, savedAt: string, type: string, size: number }} */ { version, savedAt, type, size }) => {
-    const label = (/** @type {string} */ key) => t("files.action", { action: t(key), name: at(savedAt) });
+  const item = (/** @type {{ version: string, savedAt: string, modified: string, type: string, size: number }} */ { version, savedAt, modified, type, size }, /** @type {number} */ index) => {
+    // An older snapshot has the time at which the next one replaced it, so the first two times are equal.
+    const text = type === "folder" ? t(index === 0 ? "files.version-latest" : "files.version-before", { time: savedTime(savedAt) }) : `${savedTime(modified)} · ${bytes(size)}`;
+    const label = (/** @type {string} */ key) => t("files.action", { action: t(key), name: text });
     const actions =
       type === "folder"
         ? h("a.button.plain", { href: url("/files", { path, version }), "aria-label": label("files.open") }, t("files.open"))
         : [
-            h("a.button.quiet", { href: downloadUrl(path, version), download: true, "aria-label": label("files.download") }, t("files.download")),
+            h("a.button.quiet", { href: downloadUrl({ path, version }), download: true, "aria-label": label("files.download") }, t("files.download")),
             h("button.plain", { type: "button", "aria-label": label("files.restore"), onclick: () => box.close(version) }, t("files.restore")),
           ];
-    return h("li.row.between", {}, type === "folder" ? at(savedAt) : `${at(savedAt)} · ${bytes(size)}`, h("div.row", {}, actions));
+    return h("li.row.between", {}, text, h("div.row", {}, actions));
   };
   const box = dialog(
-    t("files.versions-title", { name: printable(path) || t("files.home") }),
+    t("files.versions-title", { name: labelOf({ path }) }),
+    items[0]?.type === "file" && h("p.soft", {}, t("files.restore-text")),
     silent.length > 0 && h("p", {}, t("files.versions-silent", { nodes: silent.join(", ") })),
     items.length > 0 ? h("ul.versions", {}, items.map(item)) : silent.length === 0 && h("p", {}, t("files.versions-none")),
     h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.close"))),
   );
   const chosen = await resultOf(box);
-  return chosen !== "" && restore(path, chosen, false);
+  return chosen !== "" && restore([{ name: nameOf(path), path, type: "file", version: chosen }]);
 }
 
 /**
@@ -116,7 +197,7 @@ async function askForName(title, verb, value, save) {
     if (submit.ariaDisabled) return;
     submit.ariaDisabled = "true";
     try {
-      if (/\/|^\.\.?$/.test(input.value)) throw new Error(t("files.invalid-name"));
+      if (!isValidName(input.value)) throw new Error(t("files.invalid-name"));
       await save(input.value);
       box.close("saved");
     } catch (error) {

@@ -1,30 +1,36 @@
-// My files. The page shows one folder: as it is now, sorted by size, or as it was in an earlier version.
+// My files. The address names one folder of the home or of a group folder, and the way to show it.
 import { facts, get } from "./api.js";
 import { fill, h } from "./dom.js";
-import { downloadUrl, EXPECTED, extraActions, join, messageOf, printable, url } from "./filepaths.js";
+import { loadListing } from "./filelisting.js";
+import { downloadUrl, EXPECTED, join, messageOf, printable, url } from "./filepaths.js";
+import { fileTable, savedTime } from "./filetable.js";
 import { uploader } from "./fileupload.js";
 import { frame, nameTab, toast } from "./frame.js";
-import { at, bytes, t } from "./words.js";
-
-/** @typedef {import("./filepaths.js").Entry} Entry */
+import { bytes, t } from "./words.js";
 
 const main = frame({ me: facts().me });
 const title = h("h1", { id: "title", tabindex: "-1" }, t("files.title"));
 const usage = h("div.usage");
+const roots = h("nav.row.roots", { "aria-label": t("picker.location"), hidden: true });
 const trail = h("nav.row.trail", { "aria-label": t("files.path") });
 const tools = h("div.row.tools");
+const warnings = h("div", { role: "status" });
 const listing = h("section", { "aria-labelledby": "title" });
-const showHidden = h("input", { type: "checkbox", onchange: drawListing });
-const options = h("div.row.between", {}, h("label.row", {}, showHidden, t("files.hidden")), h("p.soft.drop-hint", {}, t("files.drop")));
+const showHidden = h("input", { type: "checkbox" });
+const dropHint = h("p.soft.drop-hint", { hidden: true }, t("files.drop"));
+/** @type {import("./filetable.js").GroupFolder[]} */
+let groupFolders = [];
 let view = viewOfAddress();
-/** @type {{ items: Entry[], next?: string }} */
-let shown = { items: [] };
+/** @type {ReturnType<typeof fileTable>} */
+let table;
+/** @type {Set<string>} */
+let names = new Set();
 let loads = 0;
-const uploads = uploader(() => (view.version ? undefined : { path: view.path, names: new Set(shown.items.map(({ name }) => name)) }), refresh);
+const uploads = uploader(() => (isWritable() ? { path: view.path, folder: view.folder, names } : undefined), refresh);
 
 nameTab(t("files.title"));
 main.classList.add("files");
-main.append(h("div.row.between", {}, title, usage), tools, uploads.element, trail, options, listing);
+main.append(h("div.row.between", {}, title, usage), roots, tools, uploads.element, trail, warnings, listing, dropHint);
 addEventListener("popstate", open);
 // Links between folders do not reload the page, because that would cancel an upload.
 document.addEventListener("click", (event) => {
@@ -36,40 +42,54 @@ document.addEventListener("click", (event) => {
   title.focus();
   open();
 });
+// If the server is not available, the listing says so.
+groupFolders = (await get("/files/group-folders", ...EXPECTED).catch(() => undefined))?.items ?? [];
 await open();
 await loadUsage();
 
+/** @return {import("./filelisting.js").View} */
 function viewOfAddress() {
   const query = new URLSearchParams(location.search);
-  const version = query.get("version") ?? "";
-  return { path: query.get("path") ?? "", version, largest: !version && query.has("largest") };
+  const [path, folder, version] = ["path", "folder", "version"].map((name) => query.get(name) ?? "");
+  if (folder) return { path, folder };
+  if (/^\d{1,14}-/.test(version)) return { path, version };
+  return query.has("deleted") ? { path, deleted: true } : { path, largest: query.has("largest") };
+}
+
+function isWritable() {
+  return view.folder ? groupFolders.some(({ name, writable }) => name === view.folder && writable) : !view.version && !view.deleted;
 }
 
 function open() {
   view = viewOfAddress();
-  shown = { items: [] };
+  names = new Set();
+  table = fileTable({ view, groupFolders, isWritable: isWritable(), showHidden, act });
+  listing.replaceChildren(table.element);
+  fill(warnings);
+  usage.hidden = !!view.folder;
+  dropHint.hidden = !isWritable();
+  drawNavigation();
   drawTools();
-  fill(listing, h("p.empty", {}, t("files.loading")));
   return load();
 }
 
 async function refresh() {
   await load();
   if (document.activeElement === document.body) title.focus({ preventScroll: true });
-  await loadUsage();
+  // Measuring a large home must not delay the next action.
+  loadUsage();
 }
 
-/** @param {string} [after] continues the list that is shown */
-async function load(after) {
+async function load() {
   const current = ++loads;
-  const { path, version, largest } = view;
   try {
-    const found = await get(largest ? url("/files/largest", { path }) : url("/files", { path, version, after }), ...EXPECTED);
+    const { rows, notes } = await loadListing(view, () => current === loads);
     if (current !== loads) return;
-    shown = { items: [...(after ? shown.items : []), ...found.items], next: found.next };
-    drawListing();
+    names = new Set(rows.map(({ name }) => name));
+    fill(warnings, notes.length > 0 && h("p.sheet.attention", {}, notes.join(" ")));
+    table.set(rows);
   } catch (error) {
-    if (current === loads) fill(listing, h("p.sheet.attention", { role: "alert" }, messageOf(error)));
+    if (current === loads) table.fail(messageOf(error));
   }
 }
 
@@ -83,71 +103,49 @@ async function loadUsage() {
   fill(usage, h("p.soft", { id: "used" }, text), hasLimit && h("meter", { "aria-labelledby": "used", max: limitBytes, high: 0.9 * limitBytes, value: usedBytes }));
 }
 
-function drawTools() {
-  const { path, version, largest } = view;
-  const parts = ["", ...path.split("/").filter(Boolean)];
+function drawNavigation() {
+  const root = (/** @type {string} */ folder) => h("a", { href: url("/files", { folder }), "aria-current": folder === (view.folder ?? "") && "true" }, folder || t("picker.home"));
+  roots.hidden = groupFolders.length === 0;
+  fill(roots, root(""), h("span.soft", {}, t("files.group-folders")), groupFolders.map(({ name }) => root(name)));
+  const parts = ["", ...view.path.split("/").filter(Boolean)];
   const step = (/** @type {string} */ name, /** @type {number} */ index) => [
     index > 0 && h("span.soft", { "aria-hidden": "true" }, "/"),
-    h("a", { href: url("/files", { ...view, path: join(...parts.slice(0, index + 1)) }), "aria-current": index === parts.length - 1 && "page" }, printable(name) || t("files.home")),
+    h("a", { href: url("/files", { ...view, path: join(...parts.slice(0, index + 1)) }), "aria-current": index === parts.length - 1 && "page" }, printable(name) || view.folder || t("picker.home")),
   ];
   fill(trail, parts.map(step));
-  options.hidden = largest || !!version;
-  if (options.hidden) {
-    fill(tools, h("p.sheet.attention", {}, t(version ? "files.version-text" : "files.largest-text"), " ", h("a", { href: url("/files", { path }) }, t("files.back"))));
+}
+
+function drawTools() {
+  const { path, folder, version, largest, deleted } = view;
+  const explanation = (version && t("files.version-text", { time: savedTime(Number.parseInt(version, 10)) })) || (largest && t("files.largest-text")) || (deleted && t("files.deleted-text"));
+  if (explanation) {
+    fill(tools, h("p.sheet.attention", {}, explanation, " ", h("a", { href: url("/files", { path }) }, t("files.back"))));
     return;
   }
-  fill(
-    tools,
+  const adding = [
     h("button.primary", { type: "button", onclick: uploads.chooseFiles }, t("files.upload")),
     h("button.plain", { type: "button", onclick: uploads.chooseFolder }, t("files.upload-folder")),
-    h("button.plain", { type: "button", onclick: () => act((actions) => actions.createFolder(path)) }, t("files.new-folder")),
-    h("a.button.quiet", { href: downloadUrl(path), download: true }, t("files.download-folder")),
-    h("a.button.quiet", { href: url("/files", { path, largest: true }) }, t("files.largest")),
-    h("button.quiet", { type: "button", onclick: () => act((actions) => actions.showVersions(path)) }, t("files.versions-folder")),
-  );
-}
-
-function drawListing() {
-  const entries = shown.items.filter(({ name }) => options.hidden || showHidden.checked || !name.startsWith("."));
-  const head = h("tr", {}, ["files.name", "files.size", "files.modified", "files.actions"].map((key) => h("th", { scope: "col" }, t(key))));
+    h("button.plain", { type: "button", onclick: () => act((actions) => actions.createFolder({ path, folder })) }, t("files.new-folder")),
+  ];
   fill(
-    listing,
-    entries.length > 0 ? h("div.table-box", {}, h("table", { "aria-labelledby": "title" }, h("thead", {}, head), h("tbody", {}, entries.map(row)))) : h("p.empty", {}, t("files.empty")),
-    !!shown.next && h("p", {}, h("button.plain", { type: "button", onclick: () => load(shown.next) }, t("files.more"))),
+    tools,
+    isWritable() ? adding : h("p.soft", {}, t("files.read-only-text")),
+    h("a.button.quiet", { href: downloadUrl({ path, folder }), download: true }, t("files.download-folder")),
+    !folder && [
+      h("a.button.quiet", { href: url("/files", { path, largest: true }) }, t("files.largest")),
+      h("a.button.quiet", { href: url("/files", { path, deleted: true }) }, t("files.deleted")),
+      h("button.quiet", { type: "button", onclick: () => act((actions) => actions.showVersions(path)) }, t("files.versions")),
+    ],
   );
 }
 
-/** @param {Entry} entry */
-function row({ name, type, size, modified }) {
-  const { version, largest } = view;
-  const path = join(view.path, name);
-  const isFolder = type === "folder";
-  const hasContent = isFolder || type === "file";
-  const label = (/** @type {string} */ key) => t("files.action", { action: t(key), name: printable(name) });
-  const button = (/** @type {string} */ key, /** @type {Parameters<typeof act>[0]} */ action) => h("button.quiet", { type: "button", "aria-label": label(key), onclick: () => act(action) }, t(key));
-  return h(
-    "tr",
-    { key: name },
-    h("th.c-owner", { scope: "row" }, isFolder ? h("a", { href: url("/files", { ...view, path }) }, `${printable(name)}/`) : printable(name)),
-    h("td", {}, largest || type === "file" ? bytes(size) : t(`files.type.${type}`)),
-    h("td", {}, modified && at(modified)),
-    h(
-      "td.c-acts",
-      {},
-      hasContent && h("a.button.quiet", { href: downloadUrl(path, version), download: true, "aria-label": label("files.download") }, t("files.download")),
-      hasContent && (version ? button("files.restore", (actions) => actions.restore(path, version, isFolder)) : button("files.versions", (actions) => actions.showVersions(path))),
-      !version && extraActions.flatMap((offer) => offer({ name, type, size }, path) || []).map((it) => h("button.quiet", { type: "button", onclick: it.run }, it.label)),
-      !version && [button("files.rename", (actions) => actions.rename(view.path, name)), button("files.delete", (actions) => actions.deleteEntry(path, isFolder))],
-    ),
-  );
-}
-
-/** @param {(actions: typeof import("./fileactions.js")) => Promise<boolean>} action returns whether it changed a file */
+/** @param {import("./filetable.js").Action} action */
 async function act(action) {
   try {
-    if (!(await action(await import("./fileactions.js")))) return;
+    if (!(await action(await import("./fileactions.js")))) return false;
   } catch (error) {
     toast(messageOf(error), "bad");
   }
   await refresh();
+  return true;
 }

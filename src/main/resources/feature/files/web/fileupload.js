@@ -7,7 +7,7 @@ import { sendFile } from "./sendfile.js";
 import { bytes, n, t } from "./words.js";
 
 /** @typedef {{ path: string, file?: File }} Item a file, or an empty folder */
-/** @typedef {{ path: string, names: Set<string> }} Folder the destination, with the names that are known to exist in it */
+/** @typedef {{ path: string, folder?: string, names: Set<string> }} Folder the destination, with the names that are known to exist in it */
 
 const MAX_FILES = 10000;
 const bar = h("progress", { id: "upload-progress", max: 1 });
@@ -96,7 +96,7 @@ async function uploadAll(items, folder, controller) {
   let uploaded = 0;
   let decision = { choice: "", forAll: false };
   for (const [index, { path: name, file }] of items.entries()) {
-    const path = join(folder.path, name);
+    const place = { path: join(folder.path, name), folder: folder.folder };
     const showProgress = (/** @type {number} */ part) => {
       const sent = finishedBytes + (part || 0) * (file?.size ?? 0);
       bar.value = total ? sent / total : 0;
@@ -105,7 +105,7 @@ async function uploadAll(items, folder, controller) {
     /** @return false if the name exists */
     const send = async (/** @type {boolean} */ overwrite) => {
       try {
-        await (file ? sendFile(url("/api/v1/files/content", { path, overwrite }), file, "application/octet-stream", showProgress, controller.signal) : post(url("/files/folders", { path })));
+        await (file ? sendFile(url("/api/v1/files/content", { ...place, overwrite }), file, "application/octet-stream", showProgress, controller.signal) : post(url("/files/folders", place)));
         if (file) uploaded++;
         return true;
       } catch (error) {

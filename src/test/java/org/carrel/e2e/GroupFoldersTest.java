@@ -1,6 +1,5 @@
 package org.carrel.e2e;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -125,7 +124,7 @@ class GroupFoldersTest {
         readOnlyFolderReachesAllNodes(ada);
         Opened ben = open("n1", "ben", "notebook");
         membersEditEachOthersFiles(ada, ben);
-membersUseMyFilesThroughAnotherNode(ada);
+        membersUseMyFilesThroughAnotherNode(ada);
         String read = "cat "
                 + ada.run(
                         "cd $CARREL_GROUP_FOLDERS; realpath work/sub/plan.txt data/*/* | sed 's/ /\\\\ /' | tr '\\n' ' '");
@@ -138,18 +137,20 @@ membersUseMyFilesThroughAnotherNode(ada);
 
         setMembers("ada");
         assertThat(first.awaitState("ben", ben.id(), "ended").toString()).contains("no longer have access");
-myFiles(404, "ben", "GET", "?folder=work", "");
+        myFiles(404, "ben", "GET", "?folder=work", "");
         assertDenied(open("n1", "ben", "shell"), read);
         assertThat(ada.run(read)).contains("by ben");
     }
 
     private static void membersUseMyFilesThroughAnotherNode(Opened ada) throws Exception {
         String work = "cd $CARREL_GROUP_FOLDERS/work && ";
-        assertThat(myFiles(200, "ben", "GET", "/content?folder=work&path=sub/plan.txt", "")).isEqualTo("by ben");
+        assertThat(myFiles(200, "ben", "GET", "/content?folder=work&path=sub/plan.txt", ""))
+                .isEqualTo("by ben");
         myFiles(404, "admin", "GET", "?folder=work", "");
         myFiles(200, "ben", "POST", "/copy?folder=data&path=week%201", "");
         myFiles(200, "ben", "POST", "/copy?path=week%201&to-folder=work", "");
-        assertThat(ada.run(work + "cd week* && touch new && echo ! >>second.csv && cat second.csv")).isEqualTo("second!");
+        assertThat(ada.run(work + "cd week* && touch new && echo ! >>second.csv && cat second.csv"))
+                .isEqualTo("second!");
 
         ada.run(work + "echo secret >private && chmod 600 private && truncate -s 2M sparse");
         myFiles(200, "ada", "GET", "/content?folder=work&path=private", "");

@@ -7,10 +7,13 @@ import com.google.gson.Gson;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Download;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -21,10 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
+import org.carrel.support.Tables;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +56,8 @@ class MyFilesPageTest {
         try (RunningCarrel started = RunningCarrel.up("""
         sessions: {domain: none}
         homes: {replicas: {every: 2s, free-percent: 0}}
+        folders:
+          lab: {groups: [admin], writable: true}
         apps:
           desk: {kind: web, files: true, command: [sleep, "{port}"]}
         """);
@@ -63,7 +70,7 @@ class MyFilesPageTest {
             page.setDefaultTimeout(TIMEOUT_MS);
             devTools = page.context().newCDPSession(page);
             page.navigate(carrel.portal());
-            page.fill("input[name=user]", "ada");
+            page.fill("input[name=user]", "admin");
             page.fill("input[name=password]", RunningCarrel.PASSWORD);
             page.keyboard().press("Enter");
             follow("My files");
@@ -71,11 +78,19 @@ class MyFilesPageTest {
             restoreDeletedFile();
             uploadFolders();
             createAndRename();
-            cancelUpload();
+            unpackAndMove();
+            useGroupFolder();
             findLargeFiles();
             page.selectOption(".language", "fr");
             assertThat(page.locator("tbody")).containsText("Télécharger");
             assertUsable("french");
+            act(NAME, "Copier");
+            page.locator(".picker li button").first().waitFor();
+            assertUsable("french-picker");
+            page.keyboard().press("Escape");
+            page.selectOption(".language", "en");
+            useLargeFolder();
+            cancelUpload();
             console.assertNoOthers();
         }
     }
@@ -92,7 +107,7 @@ class MyFilesPageTest {
         Await.until(
                 "a version is saved",
                 Duration.ofMinutes(1),
-                () -> !carrel.get("ada", "/api/v1/files/versions" + query)
+                () -> !carrel.get("admin", "/api/v1/files/versions" + query)
                         .path("items")
                         .isEmpty());
         upload("second");
@@ -100,23 +115,31 @@ class MyFilesPageTest {
         assertUsable("replace");
         press("Replace");
         assertThat(page.locator("tbody")).containsText("6 B");
-        press("Versions: " + NAME);
+        act(NAME, "Versions");
         page.locator(".versions").waitFor();
         assertUsable("versions");
         page.locator(".versions button").last().press("Enter");
-        press("Replace");
+        assertThat(page.locator(".file-notes")).containsText("(before restore).html");
+        press("Close");
+        assertThat(download(NAME.replace(".", " (before restore)."))).hasContent("second");
         assertThat(page.locator("tbody")).containsText("12 B");
         assertThat(download(NAME)).hasContent(FIRST);
     }
 
     private void restoreDeletedFile() throws Exception {
-        press("Delete: " + NAME);
+        act(NAME, "Delete");
         press("Delete");
         assertThat(page.locator("main section")).not().containsText(NAME);
-        press("Restore files");
+        press("Versions");
         page.locator(".versions a").last().press("Enter");
-        page.waitForResponse("**/restore?*", () -> press("Restore: " + NAME));
+        assertThat(Tables.row(page, NAME)).containsText("Deleted");
         assertUsable("earlier");
+        follow("Back to your files");
+        follow("Deleted files");
+        Tables.row(page, NAME).waitFor();
+        assertUsable("deleted");
+        act(NAME, "Restore");
+        assertThat(Tables.row(page, NAME)).hasCount(0);
         follow("Back to your files");
         assertThat(download(NAME)).hasContent(FIRST);
     }
@@ -148,11 +171,89 @@ class MyFilesPageTest {
         assertThat(page.locator("dialog")).containsText("already exists");
         assertUsable("name");
         enterName("drafts");
-        press("Rename: drafts");
+        act("drafts", "Rename");
         enterName("thesis");
         follow("thesis/");
         assertThat(page.locator(".trail")).containsText("thesis");
         page.goBack();
+    }
+
+    private void unpackAndMove() throws Exception {
+        Path archive = computer.resolve("week.zip");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+            for (String name : List.of("a.csv", "b.csv", "c.csv", "../outside")) zip.putNextEntry(new ZipEntry(name));
+        }
+        page.setInputFiles("#upload-files", archive);
+        act("week.zip", "Unpack");
+        assertThat(page.locator(".file-notes")).containsText("../outside");
+        assertUsable("unpacked");
+        press("Close");
+        follow("week/");
+        for (String name : List.of("a.csv", "b.csv"))
+            Tables.row(page, name).locator("input").press("Space");
+        assertUsable("selected");
+        assertThat(page.waitForDownload(() -> press("Download")).suggestedFilename())
+                .isEqualTo("week.zip");
+        press("Move");
+        press("Home folder");
+        press("data/");
+        choose("Move here");
+        assertThat(page.locator(".file-notes")).containsText("a.csv: A file or folder with this name already exists");
+        press("Close");
+        assertThat(Tables.column(page, "name")).hasText(new String[] {"a.csv", "c.csv"});
+    }
+
+    private void useGroupFolder() throws Exception {
+        act("c.csv", "Copy");
+        page.selectOption("#picker-root", "lab");
+        page.fill("#picker-search", "results");
+        press("Create the folder “results”");
+        assertThat(page.locator(".picker nav")).containsText("results");
+        choose("Copy here");
+        assertThat(page.locator("#toasts")).containsText("copied to “lab/results”");
+        follow("lab");
+        follow("results/");
+        upload(FIRST);
+        assertThat(Tables.column(page, "name")).hasText(new String[] {"c.csv", NAME});
+        assertUsable("group");
+        follow("Home folder");
+    }
+
+    private void useLargeFolder() throws Exception {
+        Path archive = computer.resolve("many.zip");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+            for (int i = 1; i <= 10_001; i++) {
+                zip.putNextEntry(new ZipEntry("run" + i));
+                if (i == 9999) zip.write('x');
+            }
+        }
+        assertThat(page.locator("tbody")).containsText("Download");
+        page.setInputFiles("#upload-files", archive);
+        act("many.zip", "Unpack");
+        Tables.row(page, "many").waitFor(new Locator.WaitForOptions().setTimeout(10 * TIMEOUT_MS));
+        follow("many/");
+        assertThat(Tables.column(page, "name").nth(1)).hasText("run2");
+        Tables.sortBy(page, "Size");
+        // The server sends this name on its second page.
+        assertThat(Tables.column(page, "name").first()).hasText("run9999");
+        Tables.filter(page, "run99");
+        page.locator("thead input").press("Space");
+        press("Select all 111");
+        press("Delete");
+        page.locator("dialog .danger").press("Enter");
+        assertThat(page.locator("#toasts")).containsText("111 items were deleted");
+    }
+
+    private void choose(String button) {
+        assertThat(page.locator(".picker .primary")).isEnabled();
+        press(button);
+    }
+
+    private void act(String name, String action) {
+        Tables.row(page, name).locator("summary").press("Enter");
+        Tables.actions(page, name)
+                .filter(new Locator.FilterOptions().setHasText(action))
+                .press("Enter");
     }
 
     private void cancelUpload() throws Exception {
@@ -165,7 +266,7 @@ class MyFilesPageTest {
         assertUsable("upload");
         press("Cancel upload");
         assertThat(page.locator("#toasts")).containsText("canceled");
-        assertThat(carrel.send("ada", "GET", "/api/v1/files/content?path=slow", "")
+        assertThat(carrel.send("admin", "GET", "/api/v1/files/content?path=many/slow", "")
                         .statusCode())
                 .isEqualTo(404);
     }
@@ -187,7 +288,7 @@ class MyFilesPageTest {
     }
 
     private Path download(String name) {
-        return page.waitForDownload(() -> follow("Download: " + name)).path();
+        return page.waitForDownload(() -> act(name, "Download")).path();
     }
 
     private void enterName(String name) {
@@ -212,6 +313,14 @@ class MyFilesPageTest {
     }
 
     private void assertUsable(String name) throws IOException {
+        for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+            page.emulateMedia(
+                    new Page.EmulateMediaOptions().setColorScheme(scheme).setReducedMotion(ReducedMotion.REDUCE));
+            assertFitsAndIsAccessible(name + "-" + scheme);
+        }
+    }
+
+    private void assertFitsAndIsAccessible(String name) throws IOException {
         String pictures = System.getProperty("carrel.pictures", "");
         for (int width : new int[] {390, 1280}) {
             page.setViewportSize(width, 800);

@@ -1,6 +1,5 @@
 package org.carrel.e2e.faults;
 
-
 import java.util.List;
 
 /// What users and administrators do at random. An action changes the model only after the cluster has acknowledged it.

@@ -1,9 +1,7 @@
 package org.carrel.e2e.faults;
 
-import java.io.ByteArrayOutputStream;
-import java.util.zip.ZipEntry;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayOutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.carrel.e2e.SimpleHttp;
 import org.carrel.e2e.faults.Picker.NotApplicable;
@@ -74,7 +73,8 @@ final class Homes {
         String folder = "original" + model.nextNumber();
         upload(at, user, folder + "/data", file + "\n");
         String copy = create(at, user, "/copy", folder);
-        at.send(user, "POST", route("/rename", copy + "/data") + "&to=" + file, Map.of()).require();
+        at.send(user, "POST", route("/rename", copy + "/data") + "&to=" + file, Map.of())
+                .require();
         user.files.put(file, file);
         return "copied " + file;
     }
@@ -93,7 +93,11 @@ final class Homes {
     }
 
     private static String create(Gateway at, Account user, String operation, String source) throws Exception {
-        return at.send(user, "POST", route(operation, source), Map.of()).require().json().get("path").asText();
+        return at.send(user, "POST", route(operation, source), Map.of())
+                .require()
+                .json()
+                .get("path")
+                .asText();
     }
 
     /// The file may come back with a replica, so the model only stops requiring it.
@@ -174,9 +178,11 @@ final class Homes {
         return pick.any(user.files.keySet(), file -> !user.files.get(file).contains("Courses/"));
     }
 
-    static void upload(Gateway at, Account user, String path, String text) throws Exception { upload(at, user, path, text.getBytes(StandardCharsets.UTF_8)); }
+    static void upload(Gateway at, Account user, String path, String text) throws Exception {
+        upload(at, user, path, text.getBytes(StandardCharsets.UTF_8));
+    }
 
-private static void upload(Gateway at, Account user, String path, byte[] content) throws Exception {
+    private static void upload(Gateway at, Account user, String path, byte[] content) throws Exception {
         at.upload(
                         SimpleHttp.bearer(user.tokenAt(at).orElseThrow()),
                         route("/content", path),

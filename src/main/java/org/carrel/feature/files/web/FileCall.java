@@ -1,6 +1,5 @@
 package org.carrel.feature.files.web;
 
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -81,7 +80,8 @@ record FileCall(ApiCall api, AccountId account, GroupFolders folders, Predicate<
 
     FileSource source() {
         Optional<FileSource> version = api.value("version", FileSource.Snapshot::parse);
-        if (version.isPresent() && api.parameter("folder").isPresent()) throw api.refuse(400, "version: a group folder has no versions");
+        if (version.isPresent() && api.parameter("folder").isPresent())
+            throw api.refuse(400, "version: a group folder has no versions");
         return version.orElse(FileSource.HOME);
     }
 
