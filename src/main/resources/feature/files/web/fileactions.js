@@ -1,5 +1,5 @@
 // The actions of My files, and their dialogs. Each action returns whether it may have changed a file.
-import { get, post, remove } from "./api.js";
+import { get, post, remove, Trouble } from "./api.js";
 import { confirm, dialog } from "./dialogs.js";
 import { h } from "./dom.js";
 import { runBatch } from "./filebatch.js";
@@ -119,14 +119,31 @@ export async function deleteAll(rows) {
   return runBatch(t("files.delete"), rows, ({ path, folder }) => remove(url("/files", { path, folder })), (count) => n("files.removed", count));
 }
 
-/** @param {{ name: string, path: string, type: string, version?: string }[]} rows */
+/** @param {Row[]} rows */
 export function restore(rows) {
-  const restoreOne = async (/** @type {(typeof rows)[0]} */ { name, path, version }, /** @type {(text: string) => void} */ note) => {
-    const kept = (await post(url("/files/restore", { path, version, overwrite: true }))).headers.get("X-Carrel-Kept");
-    if (kept) note(t("files.kept", { name: printable(name), kept: printable(decodeURIComponent(kept)) }));
+  const restoreOne = async (/** @type {Row} */ row, /** @type {(text: string) => void} */ note) => {
+    const kept = (await restoreVersion(row)).headers.get("X-Carrel-Kept");
+    if (kept) note(t("files.kept", { name: printable(row.name), kept: printable(decodeURIComponent(kept)) }));
   };
   const hint = rows.some(({ type }) => type === "folder") ? ` ${t("files.restored-folder")}` : "";
   return runBatch(t("files.restore"), rows, restoreOne, (count) => n("files.restored", count) + hint);
+}
+
+/**
+ * A version's ID can expire while the page is open. Another version may still have the same entry.
+ * @param {Row} row
+ */
+async function restoreVersion({ path, version, type, size, modified }) {
+  const send = (/** @type {string | undefined} */ id) => post(url("/files/restore", { path, version: id, overwrite: true }));
+  try {
+    return await send(version);
+  } catch (error) {
+    if (!(error instanceof Trouble) || error.status !== 404) throw error;
+    const { items } = await get(url("/files/versions", { path }), ...EXPECTED);
+    const equal = items.find((/** @type {Row} */ it) => it.type === type && it.size === size && it.modified === modified);
+    if (!equal) throw error;
+    return send(equal.version);
+  }
 }
 
 /** @param {string} path of a file or a folder */
@@ -141,7 +158,7 @@ export async function showVersions(path) {
         ? h("a.button.plain", { href: url("/files", { path, version }), "aria-label": label("files.open") }, t("files.open"))
         : [
             h("a.button.quiet", { href: downloadUrl({ path, version }), download: true, "aria-label": label("files.download") }, t("files.download")),
-            h("button.plain", { type: "button", "aria-label": label("files.restore"), onclick: () => box.close(version) }, t("files.restore")),
+            h("button.plain", { type: "button", "aria-label": label("files.restore"), onclick: () => box.close(String(index)) }, t("files.restore")),
           ];
     return h("li.row.between", {}, text, h("div.row", {}, actions));
   };
@@ -153,7 +170,7 @@ export async function showVersions(path) {
     h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.close"))),
   );
   const chosen = await resultOf(box);
-  return chosen !== "" && restore([{ name: nameOf(path), path, type: "file", version: chosen }]);
+  return chosen !== "" && restore([{ ...items[Number(chosen)], name: nameOf(path), path }]);
 }
 
 /**
