@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param runFailedAt when the last run of a report's live version failed; absent unless that run failed
 /// @param jobs true if the app runs jobs
 /// @param content the type, owners and date of a published item; absent for other apps
+/// @param engine `kubernetes` or `slurm`, if the app runs there
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AppInfo(
         String id,
@@ -42,7 +43,8 @@ public record AppInfo(
         @Nullable String documentId,
         @Nullable Instant runFailedAt,
         @Nullable Boolean jobs,
-        @Nullable ContentInfo content) {
+        @Nullable ContentInfo content,
+        @Nullable String engine) {
     /// @param type `app`, `api`, `report`, `script`, `page` or `pin`
     /// @param updated when the current version was uploaded, or when it last produced an output
     public record ContentInfo(String type, List<String> owners, Instant updated) {}

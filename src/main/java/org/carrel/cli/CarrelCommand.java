@@ -23,6 +23,7 @@ public final class CarrelCommand extends CommandWithSubcommands {
     private static final List<Subcommand> CLIENT_COMMANDS = List.of(
             new Subcommand("apps", CommandGroup.USERS, 10, AppsCommand::new),
             new Subcommand("start", CommandGroup.USERS, 20, StartCommand::new),
+            new Subcommand(RunCommand.NAME, CommandGroup.USERS, 25, RunCommand::new),
             new Subcommand("sessions", CommandGroup.USERS, 30, SessionsCommand::new),
             new Subcommand("logs", CommandGroup.USERS, 40, LogsCommand::new),
             new Subcommand("stop", CommandGroup.USERS, 50, StopCommand::new),
@@ -55,6 +56,8 @@ public final class CarrelCommand extends CommandWithSubcommands {
                 .filter(command -> arguments.length > 0 && command.firstWord().equals(arguments[0]))
                 .toList();
         return buildCommandLine(environment, requested.isEmpty() ? all : requested)
+                // A job's argument, such as curl's `@data.json`, must not be replaced with a local file.
+                .setExpandAtFiles(arguments.length == 0 || !arguments[0].equals(RunCommand.NAME))
                 .execute(arguments);
     }
 

@@ -22,6 +22,8 @@ final class ExtendCommand extends ApiCommand {
     public Integer call() throws IOException, CommandException {
         ApiClient client = client();
         SessionInfo session = sessionArgument.find(client, false);
+        if (session.job() != null)
+            throw new CommandException(ExitCode.FAILED, "A job is never idle, and its time limit cannot be extended.");
         // Report an error if the session would be stopped even after an extension.
         if (Boolean.TRUE.equals(session.stopsAnyway()) && session.stopsAt() != null && "warn".equals(session.verdict()))
             throw new CommandException(

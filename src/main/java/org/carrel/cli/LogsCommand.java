@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         description = "Show the log of a session or of an API process.",
         footer = {"", "Example:", "  carrel logs faithful -f -n 50"})
 final class LogsCommand extends ApiCommand {
-    private static final int MAX_LINES = 10_000;
+    private static final int MAX_LINES = LogFollower.MAX_LINES;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     @Mixin
@@ -41,45 +41,28 @@ final class LogsCommand extends ApiCommand {
             throw new CommandException(ExitCode.USAGE, "-n must be from 1 to " + MAX_LINES);
         ApiClient client = client();
         SessionInfo session = sessionArgument.find(client, true);
-        List<String> whole = read(client, session.id(), follow ? MAX_LINES : lines);
+        List<String> whole = LogFollower.read(client, session.id(), follow ? MAX_LINES : lines);
         List<String> shown = whole.subList(Math.max(0, whole.size() - lines), whole.size());
         if (server.json && !follow) {
             printJson(Map.of("session", session.id(), "lines", shown));
             return ExitCode.OK.code();
         }
         print(shown);
-        if (follow) follow(client, session.id(), whole);
+        if (follow && !session.state().equals("ended")) follow(client, session.id(), whole);
         return ExitCode.OK.code();
     }
 
     private void follow(ApiClient client, String id, List<String> before) throws IOException, InterruptedException {
-        List<String> known = before;
+        LogFollower log = new LogFollower();
+        log.advanceTo(before);
         while (true) {
             boolean last = client.get(ApiProtocol.SESSIONS + "/" + id, SessionInfo.class)
                     .state()
                     .equals("ended");
-            List<String> now = read(client, id, MAX_LINES);
-            print(addedLines(now, known));
-            known = now;
+            print(log.advanceTo(LogFollower.read(client, id, MAX_LINES)).lines());
             if (last) return;
             Thread.sleep(POLL_INTERVAL);
         }
-    }
-
-    /// Returns the lines that were added between two reads of a log's tail. The end of `before` is matched against
-    /// the start of `now`. If they do not overlap, as after log rotation, all lines are new.
-    static List<String> addedLines(List<String> now, List<String> before) {
-        for (int overlap = Math.min(now.size(), before.size()); overlap > 0; overlap--) {
-            List<String> end = before.subList(before.size() - overlap, before.size());
-            if (now.subList(0, overlap).equals(end)) return now.subList(overlap, now.size());
-        }
-        return now;
-    }
-
-    private static List<String> read(ApiClient client, String id, int lines) throws IOException {
-        return client.text(ApiProtocol.SESSIONS + "/" + id + "/logs?lines=" + lines)
-                .lines()
-                .toList();
     }
 
     private void print(List<String> some) {

@@ -40,7 +40,8 @@ final class SessionArgument {
     static SessionInfo find(ApiClient client, String idOrApp, Optional<String> name, boolean isForLog)
             throws IOException, CommandException {
         if (ID.matcher(idOrApp).matches()) {
-            Optional<SessionInfo> byId = byId(client, idOrApp);
+            Optional<SessionInfo> byId = byId(client, ApiProtocol.SESSIONS, idOrApp);
+            if (byId.isEmpty() && isForLog) byId = byId(client, ApiProtocol.JOBS, idOrApp);
             if (byId.isPresent()) return byId.get();
         }
         if (!idOrApp.matches("[a-zA-Z0-9_-]{1,64}"))
@@ -51,7 +52,9 @@ final class SessionArgument {
                         ApiProtocol.SESSIONS + "?app=" + idOrApp + (client.isLocal() ? "&all=true" : ""),
                         SessionInfo.class)
                 .stream()
-                .filter(session -> name.isEmpty() || session.name().equals(name.get()))
+                // An app's name alone means the editor, never one of its jobs.
+                .filter(session ->
+                        name.isEmpty() ? session.job() == null : session.name().equals(name.get()))
                 .toList();
         // If a session on an unreachable node has been replaced, select the replacement.
         List<SessionInfo> live = sessions.stream()
@@ -76,7 +79,7 @@ final class SessionArgument {
     private static Optional<SessionInfo> document(ApiClient client, String app) throws IOException {
         try {
             String id = client.get(ApiProtocol.APPS + "/" + app, AppInfo.class).documentId();
-            return id == null ? Optional.empty() : byId(client, id);
+            return id == null ? Optional.empty() : byId(client, ApiProtocol.SESSIONS, id);
         } catch (ApiException error) {
             if (error.status() == 404) return Optional.empty();
             throw error;
@@ -116,9 +119,9 @@ final class SessionArgument {
                         : ". Specify the session ID.");
     }
 
-    private static Optional<SessionInfo> byId(ApiClient client, String id) throws IOException {
+    private static Optional<SessionInfo> byId(ApiClient client, String collection, String id) throws IOException {
         try {
-            return Optional.of(client.get(ApiProtocol.SESSIONS + "/" + id, SessionInfo.class));
+            return Optional.of(client.get(collection + "/" + id, SessionInfo.class));
         } catch (ApiException error) {
             // The argument may be an app name that looks like an ID.
             if (error.status() == 404) return Optional.empty();

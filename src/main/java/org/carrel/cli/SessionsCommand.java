@@ -144,7 +144,7 @@ final class SessionsCommand extends ApiCommand {
                     session.node(),
                     session.state().equals("ended")
                             ? Optional.ofNullable(session.reason()).orElse("")
-                            : client.address().absolute(session.url())));
+                            : session.job() != null ? "-" : client.address().absolute(session.url())));
             if (all) row.add(1, session.owner());
             rows.add(row);
         }
@@ -167,10 +167,12 @@ final class SessionsCommand extends ApiCommand {
         if (since != null)
             printlnError(session.id() + ": server " + session.node() + " last responded "
                     + Formatting.ago(since, now)
-                    + (session.successor() == null
-                            ? ". To restart the session on another server, run: carrel start " + session.app() + name
-                                    + " --elsewhere"
-                            : ". Session " + session.successor() + " has replaced this session."));
+                    + (session.job() != null
+                            ? ". The job may still be running."
+                            : session.successor() == null
+                                    ? ". To restart the session on another server, run: carrel start " + session.app()
+                                            + name + " --elsewhere"
+                                    : ". Session " + session.successor() + " has replaced this session."));
         else if (session.successor() != null)
             printlnError(session.id() + ": this session is reachable again on server " + session.node()
                     + ". Its replacement, session " + session.successor()

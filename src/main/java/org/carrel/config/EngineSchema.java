@@ -1,6 +1,8 @@
 package org.carrel.config;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.carrel.base.yaml.SectionReader;
 import org.carrel.base.yaml.Setting;
 import org.carrel.domain.app.App;
@@ -23,6 +25,11 @@ public interface EngineSchema {
     /// @param isTrusted false for an app in the apps directory, whose author need not be an administrator
     /// @return only the values that the section sets, for `EngineOptions`
     Map<String, String> readOptions(SectionReader section, boolean isTrusted);
+
+    /// Returns how long the engine lets a session of the app run, if the app's settings limit that.
+    default Optional<Duration> timeLimit(App app) {
+        return Optional.empty();
+    }
 
     /// Reports the app's settings that this engine does not support.
     /// @param section the app's own section

@@ -1,8 +1,11 @@
 package org.carrel.config;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.carrel.base.mail.MailSettings;
 import org.carrel.base.yaml.Setting;
+import org.carrel.domain.app.App;
 import org.carrel.domain.kind.AppKinds;
 
 /// The settings format of a program: the keys of the core, together with the parts that are defined elsewhere.
@@ -42,5 +45,12 @@ public record SettingsSchema(AppKinds kinds, List<SettingsSection<?>> sections, 
     /// Returns the dotted paths of the settings that take effect without a restart.
     List<String> reloadablePaths() {
         return topLevel().paths(Setting::isLive);
+    }
+
+    public Optional<Duration> engineTimeLimit(App app) {
+        return engines.stream()
+                .filter(engine -> app.engine().equals(Optional.of(engine.name())))
+                .findFirst()
+                .flatMap(engine -> engine.timeLimit(app));
     }
 }

@@ -33,6 +33,7 @@ import org.carrel.web.rest.DocumentSessions;
 import org.carrel.web.rest.EndedSessionLogs;
 import org.carrel.web.rest.EventResources;
 import org.carrel.web.rest.HistoryResources;
+import org.carrel.web.rest.JobListResources;
 import org.carrel.web.rest.JobResources;
 import org.carrel.web.rest.JoinTokenResources;
 import org.carrel.web.rest.MachineAccountResources;
@@ -99,7 +100,13 @@ record RestApiBuilder(NodeContext node, SessionServices sessions, ClusterService
         var sessionResources = new SessionResources(
                 starts, cluster.sessions, pastLogs, views, catalog, web.sessionMapper, documents, audit);
         web.addRoutes(sessionResources.routes());
-        web.addRoutes(new JobResources(sessionResources, node.apps.kinds::runsJobs, node.users.statuses).routes());
+        web.addRoutes(new JobResources(
+                        sessionResources,
+                        node.apps.kinds::runsJobs,
+                        node.configuration.schema()::engineTimeLimit,
+                        node.users.statuses)
+                .routes());
+        web.addRoutes(new JobListResources(web.history, views, web.sessionMapper).routes());
         web.addRoutes(new WrittenFileResources(catalog, views, cluster.nodes, audit).routes());
         web.addRoutes(
                 new HistoryResources(web.history, views, catalog, web.sessionMapper, ZoneId.systemDefault()).routes());

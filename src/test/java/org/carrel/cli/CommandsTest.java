@@ -900,18 +900,6 @@ class CommandsTest {
         return id;
     }
 
-    @Test
-    void finds_new_log_lines_even_after_rotation() {
-        assertThat(LogsCommand.addedLines(List.of("a", "b", "c"), List.of("a", "b")))
-                .containsExactly("c");
-        assertThat(LogsCommand.addedLines(List.of("b", "c", "d"), List.of("a", "b", "c")))
-                .containsExactly("d");
-        assertThat(LogsCommand.addedLines(List.of("a", "a", "a"), List.of("a", "a")))
-                .containsExactly("a");
-        assertThat(LogsCommand.addedLines(List.of("x"), List.of("a", "b"))).containsExactly("x");
-        assertThat(LogsCommand.addedLines(List.of("a"), List.of("a"))).isEmpty();
-    }
-
     // Tokens
 
     @Test

@@ -27,6 +27,7 @@ import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.App;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Audience;
+import org.carrel.domain.app.Job;
 import org.carrel.domain.app.MachineApp;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.idle.IdlePolicy;
@@ -43,6 +44,7 @@ import org.carrel.domain.quota.Limit;
 import org.carrel.domain.quota.QuotaExceeded;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Handle;
+import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.LogReaders;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.Session;
@@ -500,7 +502,19 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
 
     /// Marks the session as one that a course has started for its owner.
     public synchronized void markUnopened(SessionId id) {
-        Selection early = Selection.NONE.withUnopenedUntil(Optional.of(now.plusSeconds(3600)));
+        select(id, Selection.NONE.withUnopenedUntil(Optional.of(now.plusSeconds(3600))));
+    }
+
+    public synchronized SessionId startJob(String user) {
+        SessionKey key = JobKeys.of(new UserId(user), new AppId("faithful"), new byte[8]);
+        SessionId id = ((StartResult.Granted) startSession(key, new RequestId("job-" + user)))
+                .session()
+                .id();
+        select(id, Selection.NONE.withJob(Optional.of(new Job(List.of("id"), "", Job.DEFAULT_TIME_LIMIT))));
+        return id;
+    }
+
+    private void select(SessionId id, Selection selection) {
         change(
                 id,
                 it -> new Session(
@@ -512,7 +526,7 @@ public final class FakeAgent implements Starts, Sessions, Views, AppCatalog {
                         it.since(),
                         it.state(),
                         it.sharing(),
-                        early,
+                        selection,
                         it.gpus()));
     }
 

@@ -102,6 +102,7 @@ final class PortalSampleData {
                         null,
                         null,
                         null,
+                        null,
                         null));
     }
 
@@ -123,6 +124,7 @@ final class PortalSampleData {
                 null,
                 typicalStartMs,
                 category,
+                null,
                 null,
                 null,
                 null,

@@ -180,7 +180,8 @@ public record AppResources(
                 appCatalog
                         .listing(app.id())
                         .map(it -> new AppInfo.ContentInfo(it.type(), it.owners(), it.updated()))
-                        .orElse(null));
+                        .orElse(null),
+                app.engine().orElse(null));
     }
 
     /// Returns an error message if no node is large enough for the app. If the app offers choices, such as the
@@ -204,6 +205,7 @@ public record AppResources(
                 logoUrl(app.id()),
                 null,
                 app.category().orElse(null),
+                null,
                 null,
                 null,
                 null,

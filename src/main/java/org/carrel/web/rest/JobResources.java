@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.carrel.api.ApiProtocol;
 import org.carrel.api.JobRequest;
@@ -27,7 +28,11 @@ import org.carrel.session.SessionRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoint that starts a job. A job is a session, so `SessionResources` does everything else.
-public record JobResources(SessionResources sessions, Predicate<App> runsJobs, UserStatuses users) {
+public record JobResources(
+        SessionResources sessions,
+        Predicate<App> runsJobs,
+        Function<App, Optional<Duration>> engineTimeLimit,
+        UserStatuses users) {
     public List<Route> routes() {
         return List.of(Route.post(
                         ApiProtocol.JOBS, "startJob", "Run a command with the packages and limits of an editor")
@@ -58,7 +63,7 @@ public record JobResources(SessionResources sessions, Predicate<App> runsJobs, U
                     key(editor, ticket),
                     ticket,
                     Optional.ofNullable(body.node()).map(NodeName::new),
-                    selection.withJob(Optional.of(job(body, app, apiCall))),
+                    selection.withJob(Optional.of(job(body, app.withSelection(selection), apiCall))),
                     body.ticket() == null || Boolean.TRUE.equals(body.first()),
                     Boolean.TRUE.equals(body.queue()));
         } catch (IllegalArgumentException wrong) {
@@ -68,11 +73,15 @@ public record JobResources(SessionResources sessions, Predicate<App> runsJobs, U
     }
 
     private Job job(JobRequest body, App app, ApiCall apiCall) {
-        Duration maxLife = sessions.appCatalog()
+        Duration allowed = sessions.appCatalog()
                 .allowance(app, apiCall.caller().user())
                 .idle()
                 .maxLife()
                 .orElse(Job.MAX_TIME_LIMIT);
+        Duration maxLife = engineTimeLimit
+                .apply(app)
+                .filter(it -> it.compareTo(allowed) < 0)
+                .orElse(allowed);
         long seconds = Optional.ofNullable(body.timeLimitSeconds())
                 .orElse(Math.min(maxLife.toSeconds(), Job.DEFAULT_TIME_LIMIT.toSeconds()));
         if (seconds > maxLife.toSeconds())

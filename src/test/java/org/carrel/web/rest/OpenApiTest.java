@@ -64,6 +64,7 @@ class OpenApiTest {
 
     private final RestApiFixture fixture = new RestApiFixture();
     private JsonNode document = NullNode.getInstance();
+    private String job = "none";
     private String session = "";
     /// The ID of ben's session.
     private String otherSession = "";
@@ -142,6 +143,8 @@ class OpenApiTest {
                         Boolean.compare(a.method().equals("DELETE"), b.method().equals("DELETE")))
                 .toList();
         for (Route route : routes) {
+            if (route.id().equals("getJob"))
+                job = fixture.agent.startJob("root").value();
             if (route.id().equals("startCustomRun")) fixture.schedules.finishRun();
             Optional<TestRequest> ofAssignment = fixture.assignments.sampleRequest(route);
             Answer answer = fixture.api.answer(fixture.teaching
@@ -291,6 +294,7 @@ class OpenApiTest {
                     };
         if (route.path().text().contains("/me/secret"))
             return route.path().text().replaceAll("\\{\\w+}", "faithful");
+        if (route.id().equals("getJob")) return ApiProtocol.JOBS + "/" + job;
         if (route.id().equals("getWrittenFiles")) return ApiProtocol.APPS + "/faithful/written-files/n1/" + session;
         boolean pool = route.path().text().startsWith(PoolResources.POOLS);
         String node = pool ? "rstudio" : route.id().equals("forgetNode") ? "n7" : "n1";

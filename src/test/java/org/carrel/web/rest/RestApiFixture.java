@@ -238,7 +238,8 @@ public final class RestApiFixture implements TokenService, PasswordChecker, Conf
                 documents,
                 audited::add);
         routes.addAll(sessionResources.routes());
-        routes.addAll(new JobResources(sessionResources, _ -> true, UserStatuses.NONE).routes());
+        routes.addAll(new JobResources(sessionResources, _ -> true, _ -> Optional.empty(), UserStatuses.NONE).routes());
+        routes.addAll(new JobListResources(history, agent, sessionMapper).routes());
         routes.addAll(new WrittenFileResources(agent, agent, this::at, audited::add).routes());
         routes.addAll(new HistoryResources(history, agent, agent, sessionMapper, ledger.zone()).routes());
         routes.addAll(reports.routes);
