@@ -192,6 +192,12 @@ scenario_kubernetes_guide() { "$ROOT/carrel" build && start_cluster kubernetes &
 # Start and stop 200 sessions on Kubernetes and on Slurm while Carrel is killed. engine=NAME selects one engine.
 scenario_engine_churn() { on_each_engine junit EngineChurnTest "starts=$(size 200 12)" "kills=$(size 16 3)"; }
 
+# Run jobs on Kubernetes and on Slurm, also while Carrel restarts or is down. engine=NAME selects one engine.
+scenario_engine_jobs() { on_each_engine junit EngineJobsTest; }
+
+# Run scripts and a notebook as jobs from My files, and read their logs and emails.
+scenario_jobs_page() { junit JobsPageTest; }
+
 # Measure the start time and the memory that Carrel adds to a bare pod and a bare job. engine=NAME selects one engine.
 scenario_engine_overhead() { on_each_engine junit EngineOverheadTest "starts=$(size 10 1)"; }
 

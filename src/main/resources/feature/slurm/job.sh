@@ -50,7 +50,8 @@ require() {
     error=$("${@:2}" 2>&1) || fail "$1" "$error"
 }
 
-# run_session CARREL
+# run_session CARREL [LOG]
+# LOG is a file in the home directory for the output that could not be delivered to Carrel.
 run_session() {
     # These variables would pass --export=NONE on to every srun and sbatch that the user runs in the session.
     unset SLURM_EXPORT_ENV SLURM_GET_USER_ENV
@@ -66,6 +67,7 @@ run_session() {
     wait "$carrel_pid"
     local status=$?
     [[ -e $carrel_directory/.started ]] || fail 83 "$(head -n 1 "$carrel_directory/.errors")"
+    [[ -z ${2:-} || ! -s $carrel_directory/.undelivered ]] || install -m 600 "$carrel_directory/.undelivered" "$HOME/$2"
     exit "$status"
 }
 

@@ -57,6 +57,21 @@ final class KubernetesScenarioEngine implements ScenarioEngine {
     }
 
     @Override
+    public String jupyterApp() {
+        return "kind: jupyter, engine: kubernetes, image: \"%s\", memory: 500M".formatted(TestImage.APPS.reference());
+    }
+
+    @Override
+    public String describeWorkloads() throws Exception {
+        return cluster.kubectl("get", "pods", "-n", namespace, "-o", "json");
+    }
+
+    @Override
+    public void createFileInHome(String session, String name) throws Exception {
+        cluster.kubectl("exec", "carrel-" + session, "-n", namespace, "-c", "app", "--", "sh", "-c", "touch ~/" + name);
+    }
+
+    @Override
     public URI startBareCounter() throws Exception {
         cluster.kubectl(
                 "run",

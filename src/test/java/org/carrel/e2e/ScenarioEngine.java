@@ -27,6 +27,15 @@ interface ScenarioEngine extends AutoCloseable {
     /// Returns the settings of the Shiny app in `src/test/engines/counter`.
     String counterApp();
 
+    /// Returns the settings of a Jupyter app, without the braces.
+    String jupyterApp();
+
+    /// Returns the definitions of all pods or jobs, as other users of the cluster may read them.
+    String describeWorkloads() throws Exception;
+
+    /// Creates an empty file in the home of one of ada's running sessions.
+    void createFileInHome(String session, String name) throws Exception;
+
     /// Starts the Shiny app without Carrel, and returns the address at which the app will listen.
     URI startBareCounter() throws Exception;
 

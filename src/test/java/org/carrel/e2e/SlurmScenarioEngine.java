@@ -49,6 +49,21 @@ final class SlurmScenarioEngine implements ScenarioEngine {
     }
 
     @Override
+    public String jupyterApp() {
+        return "kind: jupyter, engine: slurm, memory: 500M";
+    }
+
+    @Override
+    public String describeWorkloads() throws Exception {
+        return cluster.run("scontrol", "--details", "show", "job");
+    }
+
+    @Override
+    public void createFileInHome(String session, String name) throws Exception {
+        cluster.runAs("user1", "sh", "-c", "touch ~user1/" + name);
+    }
+
+    @Override
     public URI startBareCounter() throws Exception {
         String command = "R --no-echo -e \"shiny::runApp('%s', 8000, host = '0.0.0.0')\"".formatted(counter);
         cluster.runAs("user1", "sbatch", "--job-name=bare", "--nodelist=c1", "--mem=500M", "--wrap", command);

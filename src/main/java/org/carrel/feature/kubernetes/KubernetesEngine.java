@@ -109,7 +109,12 @@ final class KubernetesEngine implements Engine {
 
     @Override
     public List<String> output(SessionId id, int lines) {
-        return pods.find(id).map(pod -> pod.output(lines)).orElse(List.of());
+        return pods.find(id).map(pod -> pod.output(lines).lastLines(lines)).orElse(List.of());
+    }
+
+    @Override
+    public List<String> jobOutput(SessionId id, int lines) {
+        return pods.find(id).map(pod -> pod.output(lines).lastAppLines(lines)).orElse(List.of());
     }
 
     @Override

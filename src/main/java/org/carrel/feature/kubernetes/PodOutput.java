@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 /// Reads a pod's log and warning events. The last copy is kept, because Kubernetes deletes the log with the pod.
 final class PodOutput {
     private static final Logger log = LoggerFactory.getLogger(PodOutput.class);
-    static final int SAVED_LINES = 1_000;
+    static final int FINAL_LINES = 10_000;
+    private static final int SAVED_LINES = 1_000;
     private static final int SIDECAR_LINES = 10;
     private static final int MAX_WARNINGS = 10;
 
@@ -62,6 +63,10 @@ final class PodOutput {
         lines.addAll(sidecar);
         lines.addAll(app);
         return last(lines, count);
+    }
+
+    List<String> lastAppLines(int count) {
+        return last(app, count);
     }
 
     private List<String> readLog(String container, int lines, List<String> previous)

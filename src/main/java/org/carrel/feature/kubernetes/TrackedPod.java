@@ -3,7 +3,6 @@ package org.carrel.feature.kubernetes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -83,9 +82,9 @@ final class TrackedPod {
         return Optional.ofNullable(state.get()).flatMap(PodState::timeLimit);
     }
 
-    List<String> output(int lines) {
+    PodOutput output(int lines) {
         if (!isOutputSaved) Threads.runUntilInterrupted(() -> output.refresh(lines));
-        return output.lastLines(lines);
+        return output;
     }
 
     void stop() {
@@ -111,7 +110,7 @@ final class TrackedPod {
         unfinished = Optional.empty();
         if (needsLookup) lookUp();
         if (end.get() == null) return Trigger.event(this::awaitChange);
-        output.refresh(PodOutput.SAVED_LINES);
+        output.refresh(PodOutput.FINAL_LINES);
         isOutputSaved = true;
         return Trigger.END;
     }

@@ -45,7 +45,8 @@ final class JobScript {
             lines.add("require " + JobSetupFailure.APPTAINER.status + " command -v apptainer");
         if (spec.port().isPresent())
             lines.add("require " + JobSetupFailure.NETWORK.status + " " + PRIVATE_NETWORK + " true");
-        lines.add("run_session " + quote(carrel) + "\n");
+        String fallbackLog = submission.request().app().job().isPresent() ? " carrel-job-" + spec.id() + ".log" : "";
+        lines.add("run_session " + quote(carrel) + fallbackLog + "\n");
         return String.join("\n", lines);
     }
 

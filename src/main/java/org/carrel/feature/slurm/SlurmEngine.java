@@ -165,6 +165,11 @@ final class SlurmEngine implements Engine, EngineChoices {
                 .toList();
     }
 
+    @Override
+    public List<String> jobOutput(SessionId id, int lines) {
+        return List.of();
+    }
+
     private Optional<JobRow> row(SessionId id) {
         return monitor.job(id).flatMap(TrackedJob::row);
     }

@@ -4,9 +4,11 @@ import static org.carrel.base.yaml.ValueType.listOf;
 import static org.carrel.base.yaml.ValueType.parsedBy;
 import static org.carrel.base.yaml.ValueType.section;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.carrel.base.yaml.InvalidValueException;
 import org.carrel.base.yaml.SectionReader;
@@ -26,6 +28,8 @@ final class SlurmOptions implements EngineSchema {
     static final String ENGINE = "slurm";
     private static final int MAX_HOURS = 8760;
     private static final int MAX_MODULES = 50;
+    /// Covers the start of a user's job, and the time by which Carrel stops a session before Slurm does.
+    private static final int JOB_MARGIN_MINUTES = 5;
     /// The memory that a job gets for `carrel inside`, in addition to the app's limit.
     private static final int INSIDE_MEMORY_MIB = 100;
     private static final Pattern MODULE = Pattern.compile("\\w[\\w./@+-]{0,127}");
@@ -91,6 +95,11 @@ final class SlurmOptions implements EngineSchema {
                         "has no effect with Apptainer; remove the setting");
     }
 
+    @Override
+    public Optional<Duration> timeLimit(App app) {
+        return Optional.of(Duration.ofMinutes(minutes(app)));
+    }
+
     static Allocation allocation(App app) {
         Map<String, String> values = values(app);
         ResourceLimits limits = app.limits();
@@ -98,7 +107,7 @@ final class SlurmOptions implements EngineSchema {
                 values.getOrDefault(PARTITION.key(), ""),
                 values.getOrDefault(ACCOUNT.key(), ""),
                 values.getOrDefault(QOS.key(), ""),
-                minutes(values.getOrDefault(HOURS.key(), HOURS.defaultValue())),
+                minutes(app),
                 Math.max(1, Math.ceilDiv(Math.max(limits.cpuShare(), limits.cpuMillis()), 1000)),
                 Math.ceilDiv(Math.max(limits.memoryBytes(), app.demand().memoryBytes()), 1 << 20) + INSIDE_MEMORY_MIB,
                 values.getOrDefault(GPU_TYPE.key(), ""),
@@ -112,6 +121,14 @@ final class SlurmOptions implements EngineSchema {
 
     private static Map<String, String> values(App app) {
         return app.launching().engine().map(EngineOptions::values).orElse(Map.of());
+    }
+
+    /// A user's job asks for no more time than it needs, so that Slurm can start it sooner.
+    private static int minutes(App app) {
+        int allowed = minutes(values(app).getOrDefault(HOURS.key(), HOURS.defaultValue()));
+        return app.job()
+                .map(job -> (int) Math.min(allowed, job.timeLimit().toMinutes() + JOB_MARGIN_MINUTES))
+                .orElse(allowed);
     }
 
     private static int minutes(String hours) {

@@ -56,6 +56,11 @@ public interface Engine extends AlertSource, AutoCloseable {
         return List.of();
     }
 
+    /// Works like `output` for a user's job. Scripts read a job's log, so it must have no changing status lines.
+    default List<String> jobOutput(SessionId id, int lines) {
+        return output(id, lines);
+    }
+
     /// Returns the sessions for which this node has anything in the scheduler, whether or not they are tracked. The
     /// result comes from memory, and is empty until the scheduler has answered.
     Set<SessionId> list();

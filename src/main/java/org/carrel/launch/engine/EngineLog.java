@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.carrel.base.Threads;
 import org.carrel.domain.Excerpts;
@@ -20,13 +21,13 @@ import org.slf4j.LoggerFactory;
 /// The whole log of a session: the output from `carrel inside`, followed by the lines that only the engine has.
 final class EngineLog implements WorkloadLog {
     private static final Logger log = LoggerFactory.getLogger(EngineLog.class);
-    private static final int MAX_SAVED_LINES = 2_000;
+    private static final int MAX_SAVED_LINES = 10_000;
     private static final int MAX_LINE_LENGTH = 2_000;
     private static final int MEASURED_LINES = 100;
     private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(10);
 
     private final SessionId id;
-    private final Engine engine;
+    private final BiFunction<SessionId, Integer, List<String>> engineOutput;
     private final ReceivedLog received;
     private final LogFile saved;
     private volatile Optional<String> hint = Optional.empty();
@@ -36,9 +37,13 @@ final class EngineLog implements WorkloadLog {
     private long nextMeasureNanos = System.nanoTime();
     private boolean isDeleted;
 
-    EngineLog(SessionId id, Engine engine, Path directory, long maxFileBytes) {
+    EngineLog(
+            SessionId id,
+            BiFunction<SessionId, Integer, List<String>> engineOutput,
+            Path directory,
+            long maxFileBytes) {
         this.id = id;
-        this.engine = engine;
+        this.engineOutput = engineOutput;
         received = new ReceivedLog(directory, maxFileBytes);
         saved = new LogFile(directory.resolve("engine.log"));
     }
@@ -111,7 +116,7 @@ final class EngineLog implements WorkloadLog {
     }
 
     private List<String> fetch(int lines) {
-        return Stream.concat(last(engine.output(id, lines), lines).stream(), hint.stream())
+        return Stream.concat(last(engineOutput.apply(id, lines), lines).stream(), hint.stream())
                 .map(line -> Excerpts.of(line, MAX_LINE_LENGTH))
                 .toList();
     }

@@ -29,7 +29,7 @@ record EngineRecord(
 
     /// Replaces a record that cannot be read. The session counts as alive, and no secret matches.
     static final EngineRecord UNREADABLE = new EngineRecord(
-            new Intent("", Owner.Unnamed.ANYBODY, Instant.EPOCH, Set.of(), 0), Stage.STARTED, null, null, false);
+            new Intent("", Owner.Unnamed.ANYBODY, Instant.EPOCH, Set.of(), 0, null), Stage.STARTED, null, null, false);
 
     EngineRecord {
         Objects.requireNonNull(intent);
@@ -39,7 +39,13 @@ record EngineRecord(
     /// @param files the names of the startup files
     /// @param maxStreams the maximum number of open connections to the app
     @RequiredFields
-    record Intent(String secretHash, Owner user, Instant submittedAt, Set<String> files, int maxStreams) {}
+    record Intent(
+            String secretHash,
+            Owner user,
+            Instant submittedAt,
+            Set<String> files,
+            int maxStreams,
+            @Nullable Boolean isJob) {}
 
     enum Stage {
         SUBMITTED,
@@ -53,13 +59,22 @@ record EngineRecord(
     static EngineRecord of(LaunchSpec spec, App app, String secret, Instant now) {
         boolean isShared = app.service().isPresent() || app.launching().seats() > 1;
         Intent intent = new Intent(
-                hash(secret), spec.user(), now, spec.files().keySet(), isShared ? MAX_SHARED_STREAMS : MAX_STREAMS);
+                hash(secret),
+                spec.user(),
+                now,
+                spec.files().keySet(),
+                isShared ? MAX_SHARED_STREAMS : MAX_STREAMS,
+                app.job().isPresent());
         return new EngineRecord(intent, Stage.SUBMITTED, null, null, false);
     }
 
     boolean hasSecret(String secret) {
         return MessageDigest.isEqual(
                 hash(secret).getBytes(StandardCharsets.UTF_8), intent.secretHash.getBytes(StandardCharsets.UTF_8));
+    }
+
+    boolean isJob() {
+        return Boolean.TRUE.equals(intent.isJob);
     }
 
     boolean hasEnded() {

@@ -48,7 +48,11 @@ final class EngineSession {
         this.context = context;
         rules = new EngineStatusRules(
                 context.engine.queueTimeout(), context.time.instant().plus(grace));
-        output = new EngineLog(id, context.engine, context.store.directory(id), context.settings.logBytes());
+        output = new EngineLog(
+                id,
+                record.isJob() ? context.engine::jobOutput : context.engine::output,
+                context.store.directory(id),
+                context.settings.logBytes());
         socket = new ForwardingSocket(
                 context.settings.socket(id), streams, record.intent().maxStreams(), output::onStreamEnded);
         requests = new InsideRequests(id, () -> control);

@@ -56,8 +56,13 @@ final class EngineStatusRules {
     }
 
     synchronized WorkloadStatus decide(EngineRecord record, Optional<WorkloadStatus> fromEngine, Instant now) {
-        if (fromEngine.filter(EngineStatusRules::isEnd).isPresent()) return fromEngine.get();
         Integer exitStatus = record.exitStatus();
+        // A job's command may exit with a status that the engine uses for a failed start.
+        if (exitStatus != null
+                && record.isJob()
+                && fromEngine.orElse(null) instanceof WorkloadStatus.Terminated(var end)
+                && end.cause() == Termination.Cause.CANNOT_START) return new WorkloadStatus.Exited(exitStatus);
+        if (fromEngine.filter(EngineStatusRules::isEnd).isPresent()) return fromEngine.get();
         if (exitStatus != null && (isStopping || !now.isBefore(reasonDeadline.orElse(graceEnd))))
             return new WorkloadStatus.Exited(exitStatus);
         if (record.stage() != EngineRecord.Stage.SUBMITTED) return new WorkloadStatus.Alive();

@@ -2,6 +2,7 @@ package org.carrel.launch.inside;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +67,18 @@ public final class InsideMain {
         // The engine keeps this output, which may be the only explanation of a failure.
         System.err.writeBytes(reports.unsent());
         System.err.flush();
+        keepUndelivered(arguments.directory());
         return status == InsideFrame.UNKNOWN_STATUS ? 0 : status;
+    }
+
+    /// Slurm keeps no output, so its batch script saves this file for a user's job.
+    private void keepUndelivered(Path directory) {
+        byte[] output = reports.unsent();
+        try {
+            if (output.length > 0) Files.write(directory.resolve(".undelivered"), output);
+        } catch (IOException e) {
+            System.err.println("carrel: could not save the undelivered output: " + e);
+        }
     }
 
     /// Passes TERM on to the app, and keeps serving until the app exits. The engine sends KILL if that takes too long.

@@ -16,8 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.carrel.base.AlertSource;
 import org.carrel.base.BackgroundTask;
+import org.carrel.domain.app.Job;
+import org.carrel.domain.app.Selection;
 import org.carrel.domain.session.QueueStatus;
 import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.Termination;
@@ -98,6 +101,21 @@ class EngineLauncherTest extends EngineLauncherFixture {
         assertThat(status(id)).isEqualTo(ALIVE);
         engine.statuses.put(id, OUT_OF_MEMORY);
         assertThat(status(id)).isEqualTo(OUT_OF_MEMORY);
+    }
+
+    @Test
+    void the_exit_status_of_a_users_job_is_not_taken_for_a_failed_start() throws Exception {
+        var job = new Job(List.of("true"), "", Job.DEFAULT_TIME_LIMIT);
+        var spec = spec(APP.withSelection(Selection.NONE.withJob(Optional.of(job))), "true", Map.of());
+        launcher.launch(spec);
+        dialer = new NodeDialer(
+                InsideCredentials.parse(engine.jobs.get(spec.id()).credentials()));
+        reportExit(82);
+        restart();
+        engine.statuses.put(
+                spec.id(),
+                new WorkloadStatus.Terminated(new Termination(Termination.Cause.CANNOT_START, Message.EMPTY)));
+        assertThat(status(spec.id())).isEqualTo(new WorkloadStatus.Exited(82));
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.carrel.feature.kubernetes.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -67,7 +68,11 @@ public record NamespaceApi(ApiServer server, String namespace) {
     public List<String> log(String pod, String container, int lines) throws IOException, InterruptedException {
         String path =
                 "pods/%s/log?container=%s&tailLines=%s&limitBytes=%s".formatted(pod, container, lines, MAX_LOG_BYTES);
-        return send("GET", path, Optional.empty(), OUTPUT_TIMEOUT).lines().toList();
+        String text = send("GET", path, Optional.empty(), OUTPUT_TIMEOUT);
+        // The limit cuts off the newest lines, which matter most.
+        if (lines > 1 && text.getBytes(StandardCharsets.UTF_8).length >= MAX_LOG_BYTES)
+            return log(pod, container, Math.clamp(text.lines().count() * 3 / 4, 1, lines / 2));
+        return text.lines().toList();
     }
 
     /// Returns an object's events, ordered by their latest occurrence.
