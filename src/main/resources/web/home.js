@@ -196,7 +196,7 @@ function earlier(live) {
   const seen = new Set(live.map(keyOf));
   const endOf = ({ endedAt }) => endedAt ?? "";
   const lately = [...sessions.values()].filter((session) => !isLive(session)).sort((a, b) => endOf(b).localeCompare(endOf(a)));
-  return [...lately, ...past].filter((session) => !isTrial(session) && !seen.has(keyOf(session)) && seen.add(keyOf(session)));
+  return [...lately, ...past].filter((session) => !isTrial(session) && !session.job && !seen.has(keyOf(session)) && seen.add(keyOf(session)));
 }
 
 function announce(before, session) {

@@ -21,7 +21,7 @@ import { workspace } from "./workspace.js";
  * @param {Said} said
  */
 export function sessionRow(session, apps, said) {
-  const title = titleOf(session, apps);
+  const title = titleOf(session.job ? { ...session, name: t("session.job") } : session, apps);
   const heading = `session-${session.id}`;
   return h(
     "li.session",
@@ -47,7 +47,7 @@ function fate(session, said) {
   if (session.queue) return [said(session.queue.reasonMessage ?? session.queue.reason), " ", queueOutlook(session.queue).join(" ")];
   if (session.state === "starting") return t("session.starting");
   if (session.state !== "ready") return reason() || t("session.draining");
-  if (!willStop(session)) return t("session.since", { ago: ago(session.since) });
+  if (!willStop(session) || session.job) return t("session.since", { ago: ago(session.since) });
   const values = { time: at(session.stopsAt), left: left(session), ago: ago(session.lastInput ?? session.since) };
   if (session.stopsAnyway) return t("session.ends", values);
   return t(session.verdict === "warn" ? "session.stops-soon" : "session.stops", values);
@@ -75,6 +75,7 @@ function acts(session, title, apps) {
   const link = (/** @type {string} */ key, /** @type {string} */ href) =>
     h("a.button.primary", { key: "way", href, "aria-label": `${t(key)}: ${title}` }, t(key));
   const log = button("session.log", title, () => showLog(session.id, title));
+  if (session.job) return [link("session.show-job", `/jobs?job=${session.id}`)];
   const fresh = app?.available && app.kind === "rstudio" && button("fresh.verb", title, () => startFresh(session, title, chosen(app, session)), "button.quiet.bad");
   if (session.state === "ended")
     return [app?.available && link("session.start-again", startUrl(app, session.name, chosen(app, session))), menu(t("session.more", { title }), log, fresh)];

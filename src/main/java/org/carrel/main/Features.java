@@ -15,6 +15,7 @@ public final class Features {
             new org.carrel.feature.homes.HomesFeature(),
             new org.carrel.feature.files.FilesFeature(),
             new org.carrel.feature.secrets.SecretsFeature(),
+            new org.carrel.feature.jobs.JobsFeature(),
             new org.carrel.feature.notices.NoticesFeature(),
             new org.carrel.feature.folders.FoldersFeature(),
             new org.carrel.feature.quotas.QuotasFeature(),

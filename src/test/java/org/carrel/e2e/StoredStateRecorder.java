@@ -57,6 +57,7 @@ class StoredStateRecorder {
                     "storage: true, ",
                     "cd $CARREL_DATA_DIR; cat notes.txt || " + WRITE + " > notes.txt")
             + app("lab", FILES, "true")
+            + "  notebook: {kind: jupyter}\n"
             + app("branch", "source: " + DIRECTORY + "/repository, branch: main, ", "true");
     /// These settings name servers that run only during the recording, so the recorded settings file lacks them.
     private static final String TEMPORARY_SETTINGS = """

@@ -43,6 +43,7 @@ record WorkSamples(RunningRelease release) {
                 this::storeEnvironment,
                 this::storeBranch,
                 this::storeGroupFolder,
+                this::storeJob,
                 this::storeNotice,
                 this::storeCourse,
                 this::storePool);
@@ -107,6 +108,12 @@ record WorkSamples(RunningRelease release) {
                 "application/gzip",
                 new TarGz().file("notes.txt", StoredState.HOME_FILE_TEXT).bytes());
         release.expect("a group folder", "/folders", "2100-03-01");
+    }
+
+    private void storeJob() throws Exception {
+        RunningJob job = RunningJob.start(release.carrel, "notebook", "exit 3");
+        job.awaitExit();
+        release.expect("an ended job", "/jobs/" + job.id(), "'exitStatus':3");
     }
 
     private void storeNotice() throws Exception {

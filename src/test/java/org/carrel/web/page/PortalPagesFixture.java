@@ -53,6 +53,7 @@ import org.carrel.feature.courses.teaching.Rosters;
 import org.carrel.feature.courses.teaching.TeachingFixture;
 import org.carrel.feature.environments.EnvironmentPages;
 import org.carrel.feature.files.web.MyFiles;
+import org.carrel.feature.jobs.JobsFeature;
 import org.carrel.feature.load.LoadFeature;
 import org.carrel.feature.pools.PoolsFeature;
 import org.carrel.feature.pools.web.MachinePages;
@@ -206,6 +207,7 @@ public final class PortalPagesFixture implements AutoCloseable {
         List<Routes.Row> rows =
                 new ArrayList<>(new UserPages(responses, links, agent, passwords, published, () -> {}).routes());
         rows.addAll(MyFiles.pages(responses));
+        rows.addAll(JobsFeature.pages(responses));
         rows.addAll(published.routes());
         rows.addAll(ReportsStartup.pages(responses));
         rows.addAll(new EnvironmentPages(responses, links, passwords, agent, () -> Audience.only(Set.of(), Set.of()))
