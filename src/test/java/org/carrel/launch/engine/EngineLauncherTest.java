@@ -108,6 +108,7 @@ class EngineLauncherTest extends EngineLauncherFixture {
         var job = new Job(List.of("true"), "", Job.DEFAULT_TIME_LIMIT);
         var spec = spec(APP.withSelection(Selection.NONE.withJob(Optional.of(job))), "true", Map.of());
         launcher.launch(spec);
+        id = spec.id();
         dialer = new NodeDialer(
                 InsideCredentials.parse(engine.jobs.get(spec.id()).credentials()));
         reportExit(82);
