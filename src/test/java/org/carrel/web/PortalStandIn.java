@@ -191,7 +191,9 @@ final class PortalStandIn implements AutoCloseable {
             case "audit" ->
                 samples.audit(
                         String.valueOf(exchange.getRequestURI().getQuery()).contains("before=mark"));
-            case "apps", "app-titles" -> new Items<>(samples.apps());
+            case "deadlines", "course-memberships" -> new Items<>(List.of());
+            case "apps", "app-titles" ->
+                parts.equals(List.of("apps", "faithful")) ? samples.apps().getFirst() : new Items<>(samples.apps());
             case "machines" -> new Items<>(List.of(new MachineInfo("desk", "http://localhost/i-0001_ada/")));
             case "branches" -> new Items<>(List.of());
             case "troubles" -> new Items<>(samples.alerts);
