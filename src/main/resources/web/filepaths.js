@@ -4,12 +4,6 @@ import { Trouble } from "./api.js";
 /** @typedef {{ name: string, type: string, size: number, modified?: string }} Entry */
 /** @typedef {{ path: string, folder?: string }} Place a path in the home, or in the group folder `folder` */
 
-/**
- * The actions that other features add to a row of My files. They are offered only for the current files of the home.
- * @type {((entry: Entry, path: string) => { label: string, run: () => unknown } | false)[]}
- */
-export const extraActions = [];
-
 export const MAX_NAME = 255;
 
 export const isValidName = (/** @type {string} */ name) => !/\/|^\.{0,2}$/.test(name);

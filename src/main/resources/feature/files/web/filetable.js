@@ -1,6 +1,7 @@
 // The columns and actions of the table in My files.
 import { h } from "./dom.js";
-import { downloadUrl, extraActions, printable, url } from "./filepaths.js";
+import { runAction } from "./filejobs.js";
+import { downloadUrl, printable, url } from "./filepaths.js";
 import { dataTable } from "./table.js";
 import { at, bytes, locale, n, t } from "./words.js";
 
@@ -90,7 +91,7 @@ function singleActions(row, { isWritable, groupFolders, act }) {
   return [
     hasContent(row) && { label: t("files.download"), href: downloadUrl(row), download: true },
     isArchive && { label: t("files.unpack"), run: () => act((it) => it.unpack(row, isWritable, groupFolders)) },
-    ...(row.folder || row.version ? [] : extraActions.map((offer) => offer(row, row.path))),
+    row.type === "file" && !row.folder && !row.version && runAction(row.path),
     hasContent(row) && !row.folder && { label: t("files.versions"), run: () => act((it) => it.showVersions(row.path)) },
     isWritable && { label: t("files.rename"), run: () => act((it) => it.rename(row)) },
   ];
