@@ -129,6 +129,7 @@ class OrdinaryWeekTest {
 
     private void startOvernightScript(Editor editor, Sitting sitting) throws Exception {
         assertCurrentEnvironment(editor, sitting);
+        jobOf(editor).start(sitting, morning);
         Path started = Sitting.newFile();
         sitting.startInTerminal(
                 "sh -c ':>" + started + "; until [ -e " + morning + " ]; do sleep 1; done; echo finished >result'");
@@ -157,6 +158,11 @@ class OrdinaryWeekTest {
     private void collectResult(Editor editor, Sitting sitting) throws Exception {
         assertThat(sitting.id).as("the session of %s", editor).isEqualTo(lastSessions.get(editor));
         assertThat(sitting.shell("cat ~/result")).isEqualTo("finished");
+        jobOf(editor).assertFinished();
+    }
+
+    private OvernightJob jobOf(Editor editor) {
+        return new OvernightJob(server, origin, editor, studentOf(editor));
     }
 
     private void sessionsSleep() throws Exception {
