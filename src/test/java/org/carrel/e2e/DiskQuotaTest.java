@@ -21,6 +21,7 @@ import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
+import org.carrel.support.Tables;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
@@ -73,7 +74,7 @@ class DiskQuotaTest {
 
             Page files = portal.context().newPage();
             files.navigate(carrel.portal() + "/files");
-            files.getByLabel("Delete: locked").click();
+            Tables.act(files, "locked", "Delete");
             files.locator("dialog .danger").click();
             portal.waitForCondition(() -> portal.locator(".told p").count() == 0);
             assertThat(upload("ada", "notes", 10)).isEqualTo(204);

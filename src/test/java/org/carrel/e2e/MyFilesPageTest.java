@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import org.assertj.core.api.SoftAssertions;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
@@ -40,12 +41,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs({Needs.Thing.ROOT, Needs.Thing.RSYNC, Needs.Thing.CHROMIUM})
 class MyFilesPageTest {
     private static final String NAME = "Übung <b>1.html";
+    private static final String KEPT = "Übung <b>1 (before restore).html";
     private static final String FIRST = "<p>first</p>";
     private static final int TIMEOUT_MS = 30_000;
+    private static final int LARGE_FOLDER_TIMEOUT_MS = 180_000;
 
     @TempDir
     Path computer;
 
+    private final SoftAssertions appearance = new SoftAssertions();
     private RunningCarrel carrel;
     private Page page;
     private CDPSession devTools;
@@ -91,6 +95,7 @@ class MyFilesPageTest {
             page.selectOption(".language", "en");
             useLargeFolder();
             cancelUpload();
+            appearance.assertAll();
             console.assertNoOthers();
         }
     }
@@ -104,12 +109,7 @@ class MyFilesPageTest {
                 () -> page.evaluate("url => { location.href = url }", "/api/v1/files/content" + query));
         assertThat(saved.suggestedFilename()).startsWith("Übung ");
         assertThat(saved.path()).hasContent(FIRST);
-        Await.until(
-                "a version is saved",
-                Duration.ofMinutes(1),
-                () -> !carrel.get("admin", "/api/v1/files/versions" + query)
-                        .path("items")
-                        .isEmpty());
+        awaitVersion(NAME, FIRST);
         upload("second");
         page.locator("dialog").waitFor();
         assertUsable("replace");
@@ -119,14 +119,24 @@ class MyFilesPageTest {
         page.locator(".versions").waitFor();
         assertUsable("versions");
         page.locator(".versions button").last().press("Enter");
-        assertThat(page.locator(".file-notes")).containsText("(before restore).html");
-        press("Close");
-        assertThat(download(NAME.replace(".", " (before restore)."))).hasContent("second");
+        assertThat(page.locator(".file-notes")).containsText(KEPT);
+        page.locator("dialog[open] button").press("Enter");
+        assertThat(download(KEPT)).hasContent("second");
         assertThat(page.locator("tbody")).containsText("12 B");
         assertThat(download(NAME)).hasContent(FIRST);
     }
 
+    private void awaitVersion(String name, String content) throws Exception {
+        String versions = "/api/v1/files/versions?path=" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+        Await.until(
+                "a version is saved",
+                Duration.ofMinutes(1),
+                () -> carrel.get("admin", versions).at("/items/0/size").asInt() == content.length());
+    }
+
     private void restoreDeletedFile() throws Exception {
+        awaitVersion(KEPT, "second");
+        awaitVersion(NAME, FIRST);
         act(NAME, "Delete");
         press("Delete");
         assertThat(page.locator("main section")).not().containsText(NAME);
@@ -187,7 +197,7 @@ class MyFilesPageTest {
         act("week.zip", "Unpack");
         assertThat(page.locator(".file-notes")).containsText("../outside");
         assertUsable("unpacked");
-        press("Close");
+        page.locator("dialog[open] button").press("Enter");
         follow("week/");
         for (String name : List.of("a.csv", "b.csv"))
             Tables.row(page, name).locator("input").press("Space");
@@ -199,7 +209,7 @@ class MyFilesPageTest {
         press("data/");
         choose("Move here");
         assertThat(page.locator(".file-notes")).containsText("a.csv: A file or folder with this name already exists");
-        press("Close");
+        page.locator("dialog[open] button").press("Enter");
         assertThat(Tables.column(page, "name")).hasText(new String[] {"a.csv", "c.csv"});
     }
 
@@ -229,8 +239,10 @@ class MyFilesPageTest {
         }
         assertThat(page.locator("tbody")).containsText("Download");
         page.setInputFiles("#upload-files", archive);
+        page.setDefaultTimeout(LARGE_FOLDER_TIMEOUT_MS);
+        PlaywrightAssertions.setDefaultAssertionTimeout(LARGE_FOLDER_TIMEOUT_MS);
         act("many.zip", "Unpack");
-        Tables.row(page, "many").waitFor(new Locator.WaitForOptions().setTimeout(10 * TIMEOUT_MS));
+
         follow("many/");
         assertThat(Tables.column(page, "name").nth(1)).hasText("run2");
         Tables.sortBy(page, "Size");
@@ -326,12 +338,16 @@ class MyFilesPageTest {
             page.setViewportSize(width, 800);
             if (!pictures.isEmpty())
                 page.screenshot(new Page.ScreenshotOptions().setPath(Path.of(pictures, name + "-" + width + ".png")));
-            assertThat(
+            appearance
+                    .assertThat(
                             page.evaluate(
                                     "[...document.querySelectorAll('html, dialog, .table-box')].some((it) => it.scrollWidth > it.clientWidth)"))
                     .as("%s is wider than %d", name, width)
                     .isEqualTo(false);
         }
-        assertThat(Chromium.accessibilityViolations(page.mainFrame())).as(name).isEmpty();
+        appearance
+                .assertThat(Chromium.accessibilityViolations(page.mainFrame()))
+                .as(name)
+                .isEmpty();
     }
 }

@@ -58,7 +58,7 @@ final class FileDownloads {
         List<FileEntry> entries = new ArrayList<>();
         for (HomePath path : paths) entries.add(files.describe(account, path, source));
         String name = folder.isRoot() ? "files" : folder.name();
-        SelectedEntries selection = new SelectedEntries(files, account, source, entries);
+        DownloadSelection selection = new DownloadSelection(files, account, source, entries);
         return new Answer.Download(
                 name + ".zip", OptionalLong.empty(), out -> zip(name, Instant.now(), selection, out), selection);
     }

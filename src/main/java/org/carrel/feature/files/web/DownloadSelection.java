@@ -18,7 +18,7 @@ import org.carrel.feature.files.api.FileTree;
 import org.carrel.feature.files.api.HomePath;
 
 /// Reads several entries of one folder as a single tree, with one worker at a time.
-final class SelectedEntries implements FileEntries, Closeable {
+final class DownloadSelection implements FileEntries, Closeable {
     private final AccountFiles files;
     private final AccountId account;
     private final FileSource source;
@@ -26,7 +26,7 @@ final class SelectedEntries implements FileEntries, Closeable {
     private Closeable worker = () -> {};
     private FileEntries children = Optional::empty;
 
-    SelectedEntries(AccountFiles files, AccountId account, FileSource source, List<FileEntry> entries) {
+    DownloadSelection(AccountFiles files, AccountId account, FileSource source, List<FileEntry> entries) {
         this.files = files;
         this.account = account;
         this.source = source;
