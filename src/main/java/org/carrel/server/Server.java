@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.carrel.auth.identity.Identities;
 import org.carrel.base.AlertSource;
 import org.carrel.base.Closer;
+import org.carrel.base.Loop;
 import org.carrel.base.LoopFailures;
-import org.carrel.base.Threads;
+import org.carrel.base.Trigger;
 import org.carrel.cluster.Members;
 import org.carrel.cluster.content.ContentPeers;
 import org.carrel.cluster.trust.ClusterKey;
@@ -148,11 +149,12 @@ public final class Server implements AutoCloseable {
     }
 
     private void resumeJobs() {
-        Thread resuming = Threads.start("resume-jobs", () -> {
+        Duration retryDelay = Duration.ofSeconds(1);
+        Loop loop = Loop.of("resume-jobs", retryDelay, () -> {
             awaitSharedState();
-            agent().resumeJobs(sessions.homes);
+            return agent().resumeJobs(sessions.homes) ? Trigger.END : Trigger.pause(retryDelay);
         });
-        closer.add(resuming::interrupt);
+        closer.add(loop.start());
     }
 
     private Placements placements() {

@@ -25,6 +25,7 @@ class JobSessionsTest {
     @BeforeAll
     static void open() throws Exception {
         carrel = RunningCarrel.up("""
+                node: {capacity: {starts: 1}}
                 apps:
                   lab: {kind: jupyter, env: {COURSE: stats}}
                   brief: {kind: jupyter, max-life: 2h}
@@ -50,7 +51,7 @@ class JobSessionsTest {
     }
 
     @Test
-    void a_job_that_ends_while_carrel_is_down_keeps_its_status_and_is_not_repeated() throws Exception {
+    void ended_running_and_queued_jobs_survive_a_crash_and_run_once() throws Exception {
         Map<String, ?> oldRequest = Map.of("app", "lab", "ticket", "last-week", "command", List.of("true"));
         String old = RunningJob.start(carrel, oldRequest).id();
         Map<String, ?> request = Map.of(
@@ -66,6 +67,13 @@ class JobSessionsTest {
         assertThat(running.at("/job/timeLimitSeconds").asInt()).isEqualTo(86_400);
         Path home = Path.of(job.awaitOutput());
 
+        // This app never answers, so it keeps the only start slot.
+        String blocker = carrel.json(
+                        carrel.requestSession("ada", "{\"app\": \"site\"}").body())
+                .get("id")
+                .asText();
+        RunningJob queued = RunningJob.start(carrel, "lab", "exit 5");
+        carrel.awaitState("ada", queued.id(), "reserved");
         Await.until(
                 "the history has the old job",
                 Duration.ofMinutes(1),
@@ -82,8 +90,10 @@ class JobSessionsTest {
                 Duration.ofMinutes(1),
                 () -> !Files.exists(Path.of("/proc/" + running.get("pid") + "/cwd")));
         carrel.startAgain();
+        carrel.send("ada", "DELETE", "/api/v1/sessions/" + blocker, "");
 
         assertThat(job.awaitExit()).isEqualTo(7);
+        assertThat(queued.awaitExit()).isEqualTo(5);
         var repeated = carrel.send("ada", "POST", "/api/v1/jobs", Json.text(request));
         assertThat(repeated.statusCode()).isEqualTo(200);
         assertThat(repeated.body()).contains(job.id());

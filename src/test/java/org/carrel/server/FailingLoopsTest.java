@@ -102,7 +102,7 @@ class FailingLoopsTest {
     rserver-gate, rserver-gate-watch, session-names, starter-accept, starter-sleep, starter-timeout: need the starter
     control, file-events, first-node, heap-trimmer, install-progress: belong to the process, not to a node
     deployment-build, environment-build, home-progress, refresh-disk-use, retire-legacy-files: end with one operation
-    inside-control, inside-socket, lease-reports, schedule: need a running session or a scheduled report
+    inside-control, inside-socket, lease-reports, resume-jobs, schedule: need a running session or a scheduled report
     central-ledger, certificate, session-tokens, users of: need a database, a certificate file or a sign-in provider
     """;
 

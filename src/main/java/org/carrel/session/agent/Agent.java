@@ -446,8 +446,11 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     }
 
     /// Starts the jobs that were still queued when Carrel stopped. Call this once the apps and homes are available.
-    public void resumeJobs(Homes homes) throws InterruptedException {
-        for (Session job : adoptedJobs) newSessions.resume(job, homes);
+    /// @return false if the caller must try again
+    public boolean resumeJobs(Homes homes) throws InterruptedException {
+        boolean isDone = true;
+        for (Session job : adoptedJobs) isDone &= newSessions.resume(job, homes);
+        return isDone;
     }
 
     /// Starts maintaining warm sessions.

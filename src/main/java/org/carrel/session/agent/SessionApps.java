@@ -1,6 +1,7 @@
 package org.carrel.session.agent;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +120,8 @@ final class SessionApps {
                         : remembered(session).with(audience))
                 .limitedTo(session);
         // A session without a record has no directory yet. Its launch is another change.
-        if (app.equals(saved.get(id)) || agentContext.recordOf(id).isEmpty()) return;
+        if (app.equals(saved.get(id))
+                || !Files.isDirectory(agentContext.journal().directory(id))) return;
         try {
             saved.remove(id);
             RememberedAppFile.write(agentContext.journal().directory(id), app);

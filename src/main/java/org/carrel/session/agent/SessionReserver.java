@@ -1,6 +1,5 @@
 package org.carrel.session.agent;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +45,7 @@ record SessionReserver(
         GuestMonitor guests,
         SessionMonitor sessionMonitor,
         WarmSessionSupervisor warmSupervisor) {
-    private static final Duration HOME_CHECK_PAUSE = Duration.ofSeconds(1);
+
     static final Message BUSY =
             Message.of("start.busy", "the request timed out because this server is busy; try again in a moment");
 
@@ -240,18 +239,20 @@ record SessionReserver(
 
     /// Repeats the checks for a job that was queued before a restart, and lets the job start. The job's reservation
     /// expires if its home is not checked in time.
-    void resume(Session job, Homes homes) throws InterruptedException {
-        while (isReserved(job) && !homes.awaitChecked(job.key())) Thread.sleep(HOME_CHECK_PAUSE);
-        if (!isReserved(job) || users.isOwnerGone(job)) return;
+    /// @return false if the home is still being checked
+    boolean resume(Session job, Homes homes) throws InterruptedException {
+        if (!isReserved(job) || users.isOwnerGone(job)) return true;
+        if (!homes.awaitChecked(job.key())) return false;
         Optional<AppCatalog.Entry> entry = appCatalog.find(job.key());
         Optional<Message> problem = findProblem(job.key(), entry, job.chosen()).or(() -> homes.homeProblem(job.key()));
         if (problem.isPresent()) {
             eventLoop.send(new NodeEvent.Stop(job.id(), new End.Failed(problem.get(), List.of())));
-            return;
+            return true;
         }
         App app = entry.orElseThrow().app().withSelection(job.chosen());
         sessionApps.recordStart(job, app);
         eventLoop.send(new NodeEvent.Resumed(job.id(), agentContext.withLocalGuarantees(app)));
+        return true;
     }
 
     private boolean isReserved(Session session) {

@@ -34,7 +34,7 @@ class JobPlacementTest {
     }
 
     @Test
-    void a_repeated_request_waits_for_the_other_side_of_a_partition() {
+    void a_repeated_request_waits_until_a_partition_ends() {
         NodeName holder = firstAttempt().run().placed().node();
         cluster.now = cluster.now.plus(Duration.ofMinutes(30));
         disconnect(holder);
