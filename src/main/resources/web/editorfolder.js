@@ -1,10 +1,22 @@
 // Opens the folder that a link names with `carrel-folder`. The toolbar runs this in the editor's page (ADR 119).
 
 const MAX_PATH_LENGTH = 1024;
-const POLL_MS = 200;
+const POLL_MS = 500;
 /** RStudio first restores the workspace, which can take minutes. */
-const MAX_POLLS = 3000;
+const MAX_LOAD_POLLS = 1200;
+const MAX_CONSOLE_POLLS = 60;
 const VSCODE_DATA = "/.local/share/code-server";
+
+/** `setwd` goes through the console, where it waits for a running command. */
+const R_OPEN = [
+  "stopifnot(dir.exists(folder))",
+  "project <- list.files(folder, '[.]Rproj$', full.names = TRUE)",
+  "if (length(project) == 1 && !is_folder(.rs.api.getActiveProject())) { .rs.api.openProject(project); return(FALSE) }",
+  "if (!is_folder(getwd())) .rs.api.sendToConsole(paste0('setwd(', deparse(folder), ')'))",
+  "TRUE",
+];
+/** Unlike `filesPaneNavigate`, the command also works before the Files pane has loaded. */
+const R_SHOW_FILES = ["if (!is_folder(getwd())) return(FALSE)", ".rs.api.executeCommand('goToWorkingDir')", "TRUE"];
 
 /**
  * @param {string} kind of the session's app
@@ -47,34 +59,35 @@ function openInVsCode(path, root) {
   location.replace(new URL(`?folder=${encodeURIComponent(`${userDataPath.slice(0, -VSCODE_DATA.length)}/${path}`)}`, root));
 }
 
-/**
- * RStudio has no URL for a folder, so this uses the function through which its other windows call R (RemoteServer.java).
- * @param {string} path
- */
+/** @param {string} path */
 async function openInRStudio(path) {
-  const rstudio = /** @type {any} */ (window);
-  const isReady = () => rstudio.sendRemoteServerRequest && document.getElementById("rstudio_console_input");
-  for (let polls = 0; !isReady() && polls < MAX_POLLS; polls++) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  const response = await new Promise((onResponse) => rstudio.sendRemoteServerRequest(window, "rpc", "execute_r_code", [rCode(path)], false, true, null, { onResponse }));
-  if (response.result !== "TRUE") throw new Error("R did not open the folder");
+  await poll(MAX_LOAD_POLLS, () => "sendRemoteServerRequest" in window && document.getElementById("rstudio_console_input"));
+  const staysInProject = await callR(R_OPEN, path);
+  if (staysInProject) await poll(MAX_CONSOLE_POLLS, () => callR(R_SHOW_FILES, path));
 }
 
 /**
- * The path is written as numbers, so that no name can become code. `setwd` goes through the console, where it waits
- * for a running command.
- * @param {string} path
+ * RStudio has no URL for a folder, so this uses the function through which its other windows call R (RemoteServer.java).
+ * @param {string[]} lines R code with a logical result
+ * @param {string} path written as numbers, so that no name can become code
  */
-function rCode(path) {
-  return [
+async function callR(lines, path) {
+  const code = [
     "base::local(envir = base::new.env(parent = base::as.environment('tools:rstudio')), {",
     `folder <- rawToChar(as.raw(c(${new TextEncoder().encode(`~/${path}`).join()})))`,
-    "project <- list.files(folder, '[.]Rproj$', full.names = TRUE)",
-    "if (!dir.exists(folder)) return(FALSE)",
     "is_folder <- function(other) !is.null(other) && normalizePath(other) == normalizePath(folder)",
-    "if (length(project) == 1 && !is_folder(.rs.api.getActiveProject())) .rs.api.openProject(project) else {",
-    "if (!is_folder(getwd())) .rs.api.sendToConsole(paste0('setwd(', deparse(folder), ')'))",
-    ".rs.api.filesPaneNavigate(folder)",
-    "}",
-    "TRUE})",
+    ...lines,
+    "})",
   ].join("\n");
+  const { result } = await new Promise((onResponse) => /** @type {any} */ (window).sendRemoteServerRequest(window, "rpc", "execute_r_code", [code], false, true, null, { onResponse }));
+  if (!result) throw new Error("R did not open the folder");
+  return result === "TRUE";
+}
+
+/**
+ * @param {number} maxPolls
+ * @param {() => unknown} isDone
+ */
+async function poll(maxPolls, isDone) {
+  for (let polls = 0; polls < maxPolls && !(await isDone()); polls++) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
 }

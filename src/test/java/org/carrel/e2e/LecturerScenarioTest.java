@@ -116,7 +116,7 @@ class LecturerScenarioTest {
 
     private static void acceptAndLeave(Page page, RunningCarrel carrel) throws Exception {
         PortalSignInSteps.signIn(page, carrel, "ben");
-        page.getByText("A course is waiting").press("Enter");
+        page.getByText("View invitation").press("Enter");
         assertThat(page.locator("article")).containsText("You are invited");
         assertUsable(page, "invitation");
         assertThat(carrel.get("ben", "/api/v1/apps").findValuesAsText("id")).doesNotContain("quiz");
