@@ -53,7 +53,7 @@ function assignmentRow(item) {
   const { course, courseTitle, assignment, name, deadline, extended, url, appTitle, feedbackAt, feedbackUrl } = item;
   const facts = [
     h("a", { href: `/courses/${course}` }, courseTitle),
-    isDue(item) && [h("strong", {}, t("study.due", { time: at(deadline), left: ago(deadline) })), extended && h("span", {}, t("study.extended"))],
+    isDue(item) && [h("strong", {}, t("study.due", { time: at(deadline) })), extended && h("span", {}, t("study.extended"))],
     feedbackAt && h("span", {}, t("study.feedback", { ago: ago(feedbackAt) })),
   ];
   const open = appTitle ? t("study.open", { app: appTitle }) : t("study.open-files");

@@ -398,7 +398,7 @@ class PagesInBrowserTest {
                         assignment("Week 3", Map.of("deadline", now.plusSeconds(720_000)))));
         page.navigate(portal.url("/"));
         assertThat(page.locator("#deadlines > ul > li"))
-                .containsText(new String[] {"(in 2 hours)Extended for you", "Read feedback", "AlgebraYou are invited"});
+                .containsText(new String[] {"Extended for you", "Read feedback", "AlgebraYou are invited"});
         assertThat(page.getByLabel("Open in RStudio: Week 2")).hasAttribute("href", "/app/r?carrel-folder=w");
         assertThat(page.getByText("1 more assignment")).isVisible();
         assertThat(page.getByText("Confirm your email address")).isVisible();
