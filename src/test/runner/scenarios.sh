@@ -141,6 +141,9 @@ scenario_visitors() { junit VisitorsTest "visitors=$(size 60 30)"; }
 # Let 500 readers open 100 documents, ten each, and save a Word report. each=100 lets everybody open them all.
 scenario_readers() { junit DocumentReadersTest "readers=$(size 500 20)" "documents=$(size 100 10)"; }
 
+# Sort and filter 5,000 users, 500 sessions, 1,000 published items and 10,000 files, and measure the browser's work.
+scenario_large_lists() { need_root && junit LargeListsTest "sessions=$(size 500 100)"; }
+
 # Open 10,000 connections whose clients vanish, and check that nothing leaks.
 scenario_vanishing_clients() { junit ClientDisconnectTest "vanish=$(size 10000 1000)"; }
 
