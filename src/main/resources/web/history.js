@@ -39,7 +39,7 @@ recordsPage(main, "/history", {
     columns: [
       { id: "owner", label: word("user"), value: ownerLabel, cell: whose, hidden: () => !isOthers },
       { id: "app", label: word("app"), header: true, value: (session) => titleOf(session, apps) },
-      { id: "from", label: word("from"), descending: true, value: ({ since }) => Date.parse(since), cell: ({ since }) => at(since) },
+      { id: "from", label: t("admin.column.since"), descending: true, value: ({ since }) => Date.parse(since), cell: ({ since }) => at(since) },
       { id: "until", label: word("until"), descending: true, value: ({ endedAt }) => Date.parse(endedAt), cell: endOf },
       { id: "why", label: word("why"), wide: true, cell: reasonOf },
     ],

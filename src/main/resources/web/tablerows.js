@@ -18,7 +18,7 @@ import { t } from "./words.js";
  * @property {() => boolean} [hidden]
  */
 
-/** @typedef {{ label: string, run?: () => unknown, href?: string, download?: string | boolean, danger?: boolean }} Action */
+/** @typedef {{ label: string, run?: () => unknown, href?: string, target?: string, download?: string | boolean, danger?: boolean }} Action */
 
 /**
  * @typedef {object} Layout
@@ -38,7 +38,7 @@ import { t } from "./words.js";
 export function staticTable(layout, rows) {
   const head = h("thead", {}, h("tr", {}, headings(layout)));
   const body = h("tbody", {}, rows.map((row) => tableRow(layout, row)));
-  return h("div.data-table", {}, h("div.table-box", {}, h("table", { "aria-label": layout.label }, head, body)));
+  return h("div.data-table", { key: layout.label }, h("div.table-box", {}, h("table", { "aria-label": layout.label }, head, body)));
 }
 
 /**
@@ -116,9 +116,9 @@ function contentOf(column, row) {
  * @param {Action[]} actions
  */
 function rowMenu(name, actions) {
-  const item = (/** @type {Action} */ { label, run, href, download, danger }) => {
+  const item = (/** @type {Action} */ { label, run, href, target, download, danger }) => {
     const common = { key: label, class: `button quiet${danger ? " destructive" : ""}`, "aria-label": `${label}: ${name}` };
-    return run ? h("button", { ...common, type: "button", onclick: () => attempt(run) }, label) : h("a", { ...common, href, download }, label);
+    return run ? h("button", { ...common, type: "button", onclick: () => attempt(run) }, label) : h("a", { ...common, href, target, download }, label);
   };
   const safe = actions.filter(({ danger }) => !danger).map(item);
   const destructive = actions.filter(({ danger }) => danger).map(item);

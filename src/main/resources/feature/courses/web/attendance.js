@@ -1,18 +1,20 @@
 // A live dialog that shows who attended a course meeting, and whose sessions failed.
 import { get } from "./api.js";
 import { dialog } from "./dialogs.js";
-import { fill, h } from "./dom.js";
+import { fill, h, keep } from "./dom.js";
 import { failureOf } from "./failures.js";
 import { isLive } from "./session.js";
+import { column, OWNER, SINCE, STATE } from "./sessioncolumns.js";
+import { dataTable } from "./table.js";
 import { timeSpan } from "./timespan.js";
-import { personName, stateChip, whose } from "./whose.js";
+import { personName, whose } from "./whose.js";
 import { at, now, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Info a REST resource */
 
+const PAGE_SIZE = 15;
 const LOOK_EVERY_MS = 5000;
 const REMEMBERED_MS = 30 * 24 * 60 * 60 * 1000;
-const COLUMNS = ["owner", "app", "since", "state"];
 
 /**
  * @param {Info} course
@@ -22,6 +24,8 @@ export function attendance({ id, plan, begun }, titleOf) {
   const meeting = (/** @type {string} */ from) => h("option", {}, timeSpan(from, Date.parse(from) + plan.minutes * 60000));
   const week = h("select", { "aria-label": t("courses.meeting"), onchange: load }, begun.map(meeting));
   week.selectedIndex = begun.length - 1;
+  const columns = [OWNER, column("app", { value: ({ app }) => titleOf(app) }), { ...SINCE, cell: (/** @type {Info} */ { since }) => at(since) }, STATE];
+  const table = dataTable({ label: t("courses.came"), key: (session) => session.id, columns, pageSize: PAGE_SIZE });
   const shown = h("div.troubles");
   const box = dialog(`${t("courses.came")}: ${plan.title}`, week, shown, h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.close"))));
   box.classList.add("wide");
@@ -32,8 +36,8 @@ export function attendance({ id, plan, begun }, titleOf) {
   async function load() {
     const chosen = week.selectedIndex;
     if (now() - Date.parse(begun[chosen]) > REMEMBERED_MS) return fill(shown, h("p", {}, t("courses.forgotten")));
-    const matter = await get(`/courses/${id}/attendance?week=${chosen + 1}`).then(report, (trouble) => h("p", { role: "alert" }, trouble.message));
-    if (chosen === week.selectedIndex) fill(shown, matter);
+    const render = await get(`/courses/${id}/attendance?week=${chosen + 1}`).then((found) => () => report(found), (trouble) => () => h("p", { role: "alert" }, trouble.message));
+    if (chosen === week.selectedIndex) fill(shown, render());
   }
 
   /** @param {{ sessions: Info[], broken: string[], waiting: string[], absent: string[], silent: string[], names?: Record<string, string> }} told */
@@ -42,13 +46,13 @@ export function attendance({ id, plan, begun }, titleOf) {
     const heads = (/** @type {Info[]} */ some) => new Set(some.map(({ owner }) => owner)).size;
     const names = (/** @type {string} */ key, /** @type {string[]} */ all) => all.length > 0 && h("p", {}, t(key, { count: all.length, names: all.join(", ") }));
     const failed = sessions.filter((session) => broken.includes(session.id));
-    const head = h("thead", {}, h("tr", {}, COLUMNS.map((column) => h("th", { scope: "col" }, t(`admin.column.${column}`)))));
+    table.set(sessions);
     return [
       h("p", { role: "status" }, h("strong", {}, t("courses.count", { came: heads(sessions), people: plan.people, open: heads(sessions.filter((it) => isLive(it) && !it.silentSince)), failed: heads(failed) }))),
       names("courses.waiting", people(waiting)),
       names("courses.untold", silent),
       failed.map(failure),
-      sessions.length > 0 && h("div.table-box", { key: "all", tabindex: "0" }, h("table", {}, head, h("tbody", {}, sessions.map(row)))),
+      sessions.length > 0 && keep(table.element),
       absent.length > 0 && h("div", { key: "absent" }, h("strong", {}, t("courses.absent", { count: absent.length })), h("ul.absent", {}, people(absent).map((name) => h("li", {}, name)))),
     ];
   }
@@ -58,11 +62,5 @@ export function attendance({ id, plan, begun }, titleOf) {
     const { time, what, log } = failureOf(session);
     const line = h("summary", {}, h("strong", {}, whose(session), `, ${titleOf(session.app)}, ${at(time)}`), " ", what);
     return h("details", { key: session.id }, line, h("pre.log", { tabindex: "0" }, log || t("log.empty")));
-  }
-
-  /** @param {Info} session */
-  function row(session) {
-    const cell = (/** @type {string} */ name, /** @type {any} */ matter) => h("td", { "data-label": t(`admin.column.${name}`) }, matter);
-    return h("tr", { key: session.id }, h("th.c-owner", { scope: "row" }, whose(session)), cell("app", titleOf(session.app)), cell("since", at(session.since)), cell("state", stateChip(session)));
   }
 }

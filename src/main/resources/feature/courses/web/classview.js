@@ -5,6 +5,7 @@ import { fill, h } from "./dom.js";
 import { ask, field, links } from "./formdialogs.js";
 import { confirm, connection, toast } from "./frame.js";
 import { said } from "./said.js";
+import { dataTable } from "./table.js";
 import { personName } from "./whose.js";
 import { ago, at, t } from "./words.js";
 
@@ -17,14 +18,23 @@ const { me, course, mail } = facts();
 const path = `/courses/${course.id}`;
 const manages = course.role === "lecturer";
 const summary = h("p", { role: "status" });
-const rows = h("tbody");
+const table = dataTable({
+  label: t("class.title"),
+  key: ({ user }) => user,
+  name: nameOf,
+  columns: [
+    { id: "owner", label: t("class.column.name"), header: true, cell: (member) => [nameOf(member), member.role !== "student" && h("p.hint", {}, t(`class.role.${member.role}`))] },
+    { id: "activity", label: t("class.column.activity"), wide: true, cell: activityOf },
+  ],
+  filter: t("table.filter"),
+  keywords: nameOf,
+  actions: manages ? actionsOf : undefined,
+});
 let latestRequest = 0;
 
 /** @param {HTMLElement} main */
 export function showClass(main) {
   const online = connection(main);
-  const columns = ["name", "activity", ...(manages ? ["actions"] : [])];
-  const head = h("thead", {}, h("tr", {}, columns.map((column) => h("th", { scope: "col", class: column === "actions" ? "c-acts" : "" }, t(`class.column.${column}`)))));
   main.append(
     h(
       "section.sheet.course",
@@ -36,7 +46,7 @@ export function showClass(main) {
         manages && h("div.row", {}, h("button.primary", { type: "button", onclick: importList }, t("class.import")), h("button.plain", { type: "button", onclick: invite }, t("class.invite"))),
       ),
       summary,
-      h("div.table-box", {}, h("table", { "aria-labelledby": "class-title" }, head, rows)),
+      table.element,
       manages && h("p.hint", {}, t("class.group", course)),
     ),
   );
@@ -55,7 +65,8 @@ async function load() {
   const active = students.filter(({ sessions }) => sessions.some(({ state }) => state === "ready"));
   members.sort((a, b) => Number(hasError(b)) - Number(hasError(a)) || ROLES.indexOf(a.role) - ROLES.indexOf(b.role) || nameOf(a).localeCompare(nameOf(b)));
   fill(summary, t("class.summary", { students: students.length, active: active.length, errors: students.filter(hasError).length }));
-  fill(rows, members.map(row));
+  table.set(members);
+  table.refresh();
 }
 
 /** @param {Member} member */
@@ -64,15 +75,17 @@ function nameOf({ user, name }) {
 }
 
 /** @param {Member} member */
-function row(member) {
-  const isStudent = member.role === "student";
-  return h(
-    "tr",
-    { key: member.user },
-    h("th.c-owner", { scope: "row" }, nameOf(member), !isStudent && h("p.hint", {}, t(`class.role.${member.role}`))),
-    h("td", {}, member.sessions.length > 0 ? member.sessions.map((session) => sessionLine(member, session)) : (isStudent || member.status !== "joined") && h("span.soft", {}, t(`class.status.${member.status}`))),
-    manages && h("td.c-acts", {}, isStudent && member.status !== "invited" && button("class.password-link", member, () => passwordLink(member)), member.user !== me.user && button("class.remove", member, () => removeMember(member))),
-  );
+function activityOf(member) {
+  if (member.sessions.length > 0) return member.sessions.map((session) => sessionLine(member, session));
+  return (member.role === "student" || member.status !== "joined") && h("span.soft", {}, t(`class.status.${member.status}`));
+}
+
+/** @param {Member} member */
+function actionsOf(member) {
+  return [
+    member.role === "student" && member.status !== "invited" && { label: t("class.password-link"), run: () => passwordLink(member) },
+    member.user !== me.user && { label: t("class.remove"), danger: true, run: () => removeMember(member) },
+  ];
 }
 
 /**

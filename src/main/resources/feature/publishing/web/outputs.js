@@ -1,7 +1,8 @@
 // The scheduled reports that the user can open, with their outputs and the user's subscriptions.
 import { facts, get, list, post, remove } from "./api.js";
-import { fill, h } from "./dom.js";
+import { fill, h, keep } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
+import { dataTable } from "./table.js";
 import { locale, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Info a REST resource */
@@ -16,6 +17,7 @@ const current = h("p");
 const accountLink = h("a", { href: "/account#email" }, t("outputs.set-address"));
 /** @type {Info} */
 let mail = {};
+const table = guid ? outputTable() : reportTable();
 
 email.append(h("h2", { id: "email" }, t("outputs.email")), current, h("p", {}, accountLink));
 main.append(content, email);
@@ -34,68 +36,69 @@ async function load() {
 
 /** @param {Info[]} reports */
 function allReports(reports) {
-  const rows = reports.map((report) => {
-    const [newest] = report.outputs;
-    const actions = [openLink("a.button.quiet", report.url, report.title), subscribeButton("button.quiet", report)];
-    return row(report.guid, h("a", { href: `/reports/${report.guid}` }, report.title), "updated", [newest ? times.format(new Date(newest.at)) : "–", report.runFailedAt && [" ", h("span.chip.lost", {}, t("home.run-failed"))]], actions);
-  });
-  return [h("h1", { id: "listed" }, t("tab.reports")), table(["report", "updated"], rows, t("outputs.no-reports"))];
+  table.set(reports);
+  return [h("h1", {}, t("tab.reports")), keep(table.element)];
 }
 
 /** @param {Info} report */
 function oneReport(report) {
   nameTab(report.title);
-  const rows = report.outputs.map((/** @type {Info} */ { run, at, version, url, downloadUrl }) => {
-    const time = times.format(new Date(at));
-    const download = h("a.button.quiet", { href: downloadUrl, "aria-label": `${t("outputs.download")}: ${time}` }, t("outputs.download"));
-    return row(run, time, "version", String(version), [openLink("a.button.quiet", url, time), download]);
-  });
+  table.set(report.outputs);
+  const open = h("a.button.plain", { href: report.url, target: "_blank", "aria-label": `${t("session.open")}: ${report.title}` }, t("session.open"));
   return [
-    h("div.row.between", {}, h("h1", {}, report.title), h("div.row", {}, subscribeButton("button.plain", report), openLink("a.button.plain", report.url, report.title))),
+    h("div.row.between", {}, h("h1", {}, report.title), h("div.row", {}, subscribeButton(report), open)),
     report.runFailedAt && h("p.sheet.attention", { key: "failed" }, t("outputs.failed", { time: times.format(new Date(report.runFailedAt)) })),
-    h("h2", { id: "listed" }, t("outputs.title")),
-    table(["created", "version"], rows, t("outputs.none")),
+    h("h2", {}, t("outputs.title")),
+    keep(table.element),
   ];
 }
 
-/**
- * @param {string[]} columns
- * @param {HTMLElement[]} rows
- * @param {string} ifEmpty
- */
-function table(columns, rows, ifEmpty) {
-  if (rows.length === 0) return h("p.empty", {}, ifEmpty);
-  const head = h("tr", {}, [...columns, "acts"].map((column) => h("th", { scope: "col", class: `c-${column}` }, t(`outputs.column.${column}`))));
-  return h("div.table-box", {}, h("table", { "aria-labelledby": "listed" }, h("thead", {}, head), h("tbody", {}, rows)));
+function reportTable() {
+  const updated = (/** @type {Info} */ { outputs: [newest], runFailedAt }) => [newest ? timeOf(newest) : "–", runFailedAt && [" ", h("span.chip.lost", {}, t("home.run-failed"))]];
+  return dataTable({
+    label: t("tab.reports"),
+    key: (report) => report.guid,
+    name: ({ title }) => title,
+    columns: [
+      { id: "report", label: t("outputs.column.report"), header: true, value: ({ title }) => title, cell: (report) => h("a", { href: `/reports/${report.guid}` }, report.title) },
+      { id: "updated", label: t("outputs.column.updated"), wide: true, descending: true, value: ({ outputs }) => Date.parse(outputs[0]?.at), cell: updated },
+    ],
+    filter: t("table.filter"),
+    empty: t("outputs.no-reports"),
+    actions: (report) => [{ label: t("session.open"), href: report.url, target: "_blank" }, mail.canSend && { label: toggleLabel(report), run: () => toggle(report) }],
+  });
 }
 
-/**
- * @param {string} key
- * @param {any} name
- * @param {string} column
- * @param {any} value
- * @param {any[]} actions
- */
-function row(key, name, column, value, actions) {
-  return h("tr", { key }, h("th.c-owner", { scope: "row" }, name), h("td", { "data-label": t(`outputs.column.${column}`) }, value), h("td.c-acts", {}, actions));
+function outputTable() {
+  const link = (/** @type {Info} */ output) => h("a", { href: output.url, target: "_blank", "aria-label": `${t("session.open")}: ${timeOf(output)}` }, timeOf(output));
+  return dataTable({
+    label: t("outputs.title"),
+    key: ({ run }) => run,
+    name: timeOf,
+    columns: [
+      { id: "created", label: t("outputs.column.created"), header: true, descending: true, value: ({ at }) => Date.parse(at), cell: link },
+      { id: "version", label: t("outputs.column.version"), value: ({ version }) => version },
+    ],
+    sort: "-created",
+    empty: t("outputs.none"),
+    actions: ({ downloadUrl }) => [{ label: t("outputs.download"), href: downloadUrl }],
+  });
 }
 
-/**
- * @param {string} tag
- * @param {string} href
- * @param {string} subject
- */
-function openLink(tag, href, subject) {
-  return h(tag, { href, target: "_blank", "aria-label": `${t("session.open")}: ${subject}` }, t("session.open"));
+/** @param {Info} output */
+function timeOf({ at }) {
+  return times.format(new Date(at));
 }
 
-/**
- * @param {string} tag
- * @param {Info} report
- */
-function subscribeButton(tag, report) {
-  const label = t(report.subscribed ? "outputs.unsubscribe" : "outputs.subscribe");
-  return mail.canSend && h(tag, { type: "button", "aria-label": `${label}: ${report.title}`, onclick: () => toggle(report).catch(showError) }, label);
+/** @param {Info} report */
+function toggleLabel({ subscribed }) {
+  return t(subscribed ? "outputs.unsubscribe" : "outputs.subscribe");
+}
+
+/** @param {Info} report */
+function subscribeButton(report) {
+  const label = toggleLabel(report);
+  return mail.canSend && h("button.plain", { type: "button", "aria-label": `${label}: ${report.title}`, onclick: () => toggle(report).catch(showError) }, label);
 }
 
 /** @param {Info} report */

@@ -24,7 +24,7 @@ const head = h("div.stack");
 const link = h("div");
 const [versions, end] = ["versions", "end"].map((id) => h("section.stack", { "aria-labelledby": id }));
 const build = buildLog({ path: ({ id }) => `${RESOURCE}/deployments/${id}`, title: ({ version }) => t("build.title", { number: version }), field: "deployment" }, look);
-const use = appUse((session) => mayPublish && { label: t("session.stop"), danger: true, run: () => act(async () => (await forms()).stopSessions(guid, [session])) });
+const use = appUse((session) => destructive("session.stop", async () => (await forms()).stopSessions(guid, [session])));
 const used = h("div.use", { hidden: true }, sectionsAt("use"), use.parts);
 let looks = 0;
 let newestLook = Promise.resolve();
@@ -50,7 +50,7 @@ async function load(turn) {
     app.kind = (app.versions.find((/** @type {App} */ it) => it.live) ?? app.versions[0])?.kind ?? "";
     // A user who can change the app's code or secrets can also read its existing secrets.
     const isOwner = app.permissions.owners.includes(me.user);
-    const showSections = await renderSections(app, (id) => ({ path: RESOURCE, isOwner, heading: (key, action) => heading(id, key, action), button, asSelf, showBuild, refresh: look }));
+    const showSections = await renderSections(app, (id) => ({ path: RESOURCE, isOwner, heading: (key, action) => heading(id, key, action), button, destructive, asSelf, showBuild, refresh: look }));
     if (turn === looks) {
       show(app, isOwner);
       showSections();
@@ -89,6 +89,11 @@ function forms() {
  */
 function button(tag, key, work, subject) {
   return mayPublish && h(tag, { type: "button", "aria-label": subject && `${t(key)}: ${subject}`, onclick: () => act(work) }, t(key));
+}
+
+/** @type {import("./publishedsections.js").Page["destructive"]} */
+function destructive(key, work) {
+  return mayPublish && { label: t(key), danger: true, run: () => act(work) };
 }
 
 /**

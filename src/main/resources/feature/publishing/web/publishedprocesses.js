@@ -3,12 +3,25 @@ import { get, post } from "./api.js";
 import { h } from "./dom.js";
 import { showLog } from "./frame.js";
 import { said } from "./said.js";
+import { staticTable } from "./tablerows.js";
 import { ago, t } from "./words.js";
 
 /** @typedef {{ id: string, node: string, state: string, version?: number, since: string }} Process */
 /** @typedef {{ min: number, max: number, limit: number, problem?: string, problemMessage?: import("./translate.js").Message, processes: Process[] }} Scaling */
 
-const COLUMNS = ["state", "version", "node", "since", "log"];
+/** @type {import("./tablerows.js").Layout} */
+const LAYOUT = {
+  label: t("processes.title"),
+  key: ({ id }) => id,
+  name: ({ node, since }) => `${node}, ${ago(since)}`,
+  columns: [
+    { id: "state", label: t("processes.column.state"), header: true, cell: ({ state }) => t(`processes.state.${state}`) },
+    { id: "version", label: t("processes.column.version"), value: ({ version }) => version },
+    { id: "node", label: t("processes.column.node"), value: ({ node }) => node },
+    { id: "since", label: t("processes.column.since"), cell: ({ since }) => ago(since) },
+  ],
+  actions: ({ id, node, state }) => [state !== "unreachable" && { label: t("session.log"), run: () => showLog(id, node) }],
+};
 
 /**
  * @param {import("./publishedsections.js").App} _app
@@ -23,29 +36,8 @@ export async function render(_app, page) {
     page.heading("processes.title", page.button("button.plain", "processes.change", () => rangeForm(path, scaling), t("processes.title"))),
     h("p.soft", {}, t("processes.range", { min, max })),
     problem && h("p.warning", { key: "problem" }, t("processes.problem"), " ", said(scaling.problemMessage ?? problem)),
-    processes.length > 0 ? table(processes) : h("p.empty", { key: "none" }, t("processes.none")),
+    processes.length > 0 ? staticTable(LAYOUT, processes) : h("p.empty", { key: "none" }, t("processes.none")),
   ];
-}
-
-/** @param {Process[]} processes */
-function table(processes) {
-  const heads = COLUMNS.map((column) => h("th", { scope: "col", class: column === "log" && "c-acts" }, t(`processes.column.${column}`)));
-  return h("div.table-box", {}, h("table", { "aria-labelledby": "processes" }, h("thead", {}, h("tr", {}, heads)), h("tbody", {}, processes.map(row))));
-}
-
-/** @param {Process} process */
-function row({ id, node, state, version, since }) {
-  const cell = (/** @type {string} */ column, /** @type {string} */ text) => h("td", { "data-label": t(`processes.column.${column}`) }, text);
-  const log = h("button.quiet", { type: "button", onclick: () => showLog(id, node), "aria-label": `${t("session.log")}: ${node}, ${ago(since)}` }, t("session.log"));
-  return h(
-    "tr",
-    { key: id },
-    h("th", { scope: "row", class: "c-owner" }, t(`processes.state.${state}`)),
-    cell("version", String(version ?? "–")),
-    cell("node", node),
-    cell("since", ago(since)),
-    h("td.c-acts", {}, state !== "unreachable" && log),
-  );
 }
 
 /**

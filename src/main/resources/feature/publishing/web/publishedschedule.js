@@ -5,12 +5,12 @@ import { confirm } from "./frame.js";
 import { customRunForm, parameterLines } from "./runparameters.js";
 import { said } from "./said.js";
 import { describe, scheduleForm } from "./scheduleform.js";
+import { staticTable } from "./tablerows.js";
 import { at, duration, n, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Info a REST resource */
 /** @typedef {import("./publishedsections.js").Page} Page */
 
-const COLUMNS = ["started", "state", "by", "duration", "acts"];
 /** @type {Record<string, string>} */
 const CHIP_CLASSES = { running: "starting", succeeded: "ready", failed: "lost" };
 const RUNS_SHOWN = 5;
@@ -67,8 +67,15 @@ async function removeSchedule(page) {
  * @param {Page} page
  */
 function runTable(app, runs, page) {
-  const head = h("tr", {}, COLUMNS.map((column) => h("th", { scope: "col", class: `c-${column}` }, t(`schedule.column.${column}`))));
-  return h("div.table-box", { key: "runs" }, h("table", { "aria-label": t("schedule.runs") }, h("thead", {}, head), h("tbody", {}, runs.map((run) => row(app, run, page)))));
+  const name = (/** @type {Info} */ run) => at(run.started);
+  /** @type {import("./tablerows.js").Column[]} */
+  const columns = [
+    { id: "started", label: t("schedule.column.started"), header: true, cell: name },
+    { id: "state", label: t("schedule.column.state"), cell: chip },
+    { id: "by", label: t("schedule.column.by"), cell: (run) => [run.by ?? t("schedule.title"), parameterList(run.parameters)] },
+    { id: "duration", label: t("schedule.column.duration"), cell: (run) => run.finished && duration(Date.parse(run.finished) - Date.parse(run.started)) },
+  ];
+  return staticTable({ label: t("schedule.runs"), key: ({ id }) => id, name, columns, actions: (run) => actionsOf(app, run, page) }, runs);
 }
 
 /**
@@ -76,25 +83,14 @@ function runTable(app, runs, page) {
  * @param {Info} run
  * @param {Page} page
  */
-function row(app, run, page) {
-  const started = at(run.started);
+function actionsOf(app, run, page) {
   const path = `${page.path}/runs/${run.id}`;
-  const cell = (/** @type {string} */ column, /** @type {any[]} */ ...content) => h("td", { class: `c-${column}`, "data-label": t(`schedule.column.${column}`) }, content);
-  return h(
-    "tr",
-    { key: run.id },
-    h("th.c-owner", { scope: "row" }, started),
-    cell("state", chip(run)),
-    cell("by", run.by ?? t("schedule.title"), parameterList(run.parameters)),
-    cell("duration", run.finished && duration(Date.parse(run.finished) - Date.parse(run.started))),
-    cell(
-      "acts",
-      run.hasOutput && run.version && h("a.button.quiet", { key: "output", href: `${app.url}/output-${run.id}`, target: "_blank", "aria-label": `${t("schedule.output")}: ${started}` }, t("schedule.output")),
-      h("button.quiet", { key: "log", type: "button", "aria-label": `${t("session.log")}: ${started}`, onclick: () => showLog(path, started) }, t("session.log")),
-      run.hasOutput && page.button("button.quiet.bad", "schedule.delete-output", () => deleteOutput(path, page), started),
-      run.state === "running" && page.button("button.quiet.bad", "session.stop", () => page.asSelf(() => post(`${path}/stop`)), started),
-    ),
-  );
+  return [
+    run.hasOutput && run.version && { label: t("schedule.output"), href: `${app.url}/output-${run.id}`, target: "_blank" },
+    { label: t("session.log"), run: () => showLog(path, at(run.started)) },
+    run.hasOutput && page.destructive("schedule.delete-output", () => deleteOutput(path, page)),
+    run.state === "running" && page.destructive("session.stop", () => page.asSelf(() => post(`${path}/stop`))),
+  ];
 }
 
 /**

@@ -10,6 +10,7 @@ import { isApi, isDocument } from "./publishedlabels.js";
  * @property {boolean} isOwner false for an administrator who is not an owner
  * @property {(key: string, action?: any) => Node} heading the section's heading, with an optional button
  * @property {(tag: string, key: string, work: () => Promise<unknown>, subject?: string) => Node | false} button shows errors, and refreshes the page after its work
+ * @property {(key: string, work: () => Promise<unknown>) => import("./tablerows.js").Action | false} destructive like `button`, for the menu of a row
  * @property {(work: () => Promise<unknown>) => Promise<unknown>} asSelf runs a change that requires re-authentication
  * @property {(deployment: App) => void} showBuild
  * @property {() => Promise<void>} refresh

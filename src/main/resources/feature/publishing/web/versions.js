@@ -1,12 +1,12 @@
 // Lists the versions of a published app, with their actions.
 import { h } from "./dom.js";
 import { kindOf } from "./publishedlabels.js";
+import { staticTable } from "./tablerows.js";
 import { at, bytes, t } from "./words.js";
 
 /** @typedef {Record<string, any>} Info a REST resource */
 /** @typedef {{ deploy?: (number: number, preview: boolean) => void, showBuild: (deployment: Info) => void }} Acts `deploy` is set if the user may deploy */
 
-const COLUMNS = ["version", "state", "by", "content", "acts"];
 /** @type {Record<string, string>} */
 const LOOKS = { live: "ready", ready: "ended", uploaded: "ended", building: "starting", failed: "lost" };
 
@@ -25,8 +25,20 @@ export function buildsOf(app) {
  */
 export function versionTable(app, acts) {
   if (app.versions.length === 0) return h("p.empty", {}, t("version.none"));
-  const head = h("tr", {}, COLUMNS.map((column) => h("th", { scope: "col", class: `c-${column}` }, t(`version.column.${column}`))));
-  return h("div.table-box", {}, h("table", { "aria-labelledby": "versions" }, h("thead", {}, head), h("tbody", {}, app.versions.map((/** @type {Info} */ version) => row(app, version, acts)))));
+  const name = (/** @type {Info} */ { number }) => t("version.number", { number });
+  /** @type {import("./tablerows.js").Column[]} */
+  const columns = [
+    { id: "version", label: t("version.column.version"), header: true, cell: name },
+    { id: "state", label: t("version.column.state"), cell: ({ live, state }) => chip(live ? "live" : state) },
+    { id: "by", label: t("version.column.by"), cell: (version) => `${version.by}, ${at(version.at)}` },
+    { id: "content", label: t("version.column.content"), cell: (version) => `${kindOf(version.kind)}, ${bytes(version.bytes)}` },
+  ];
+  return staticTable({ label: t("version.title"), key: (version) => `${version.number} ${version.at}`, name, columns, actions: (version) => actionsOf(app, version, acts) }, app.versions);
+}
+
+/** @param {string} state */
+function chip(state) {
+  return h(`span.chip.${LOOKS[state]}`, {}, t(`version.state.${state}`));
 }
 
 /**
@@ -34,26 +46,13 @@ export function versionTable(app, acts) {
  * @param {Info} version
  * @param {Acts} acts
  */
-function row(app, { number, by, at: uploaded, bytes: size, kind, state, live, previewUrl }, { deploy, showBuild }) {
-  const name = t("version.number", { number });
-  const cell = (/** @type {string} */ column, /** @type {any[]} */ ...matter) => h("td", { class: `c-${column}`, "data-label": t(`version.column.${column}`) }, matter);
-  const button = (/** @type {string} */ key, /** @type {() => void} */ onclick) => h("button.quiet", { key, type: "button", "aria-label": `${t(key)}: ${name}`, onclick }, t(key));
+function actionsOf(app, { number, state, live, previewUrl }, { deploy, showBuild }) {
   const build = buildsOf(app).find(({ version }) => version === number);
-  const word = live ? "live" : state;
-  return h(
-    "tr",
-    { key: `${number} ${uploaded}` },
-    h("th.c-owner", { scope: "row" }, name),
-    cell("state", h(`span.chip.${LOOKS[word]}`, {}, t(`version.state.${word}`))),
-    cell("by", `${by}, ${at(uploaded)}`),
-    cell("content", `${kindOf(kind)}, ${bytes(size)}`),
-    cell(
-      "acts",
-      previewUrl && !live && app.offered && h("a.button.quiet", { key: "preview", href: previewUrl, target: "_blank", "aria-label": `${t("version.preview")}: ${name}` }, t("version.preview")),
-      deploy && state === "ready" && !live && button(number < app.live ? "version.back" : "version.switch", () => deploy(number, false)),
-      deploy && (state === "failed" || state === "uploaded") && button("version.build", () => deploy(number, true)),
-      h("a.button.quiet", { key: "download", href: `/api/v1/published/${app.guid}/versions/${number}/bundle`, download: true, "aria-label": `${t("version.download")}: ${name}` }, t("version.download")),
-      build && button("session.log", () => showBuild(build)),
-    ),
-  );
+  return [
+    previewUrl && !live && app.offered && { label: t("version.preview"), href: previewUrl, target: "_blank" },
+    deploy && state === "ready" && !live && { label: t(number < app.live ? "version.back" : "version.switch"), run: () => deploy(number, false) },
+    deploy && (state === "failed" || state === "uploaded") && { label: t("version.build"), run: () => deploy(number, true) },
+    { label: t("version.download"), href: `/api/v1/published/${app.guid}/versions/${number}/bundle`, download: true },
+    build && { label: t("session.log"), run: () => showBuild(build) },
+  ];
 }

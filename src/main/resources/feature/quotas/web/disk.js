@@ -1,13 +1,12 @@
 // Shows administrators each user's disk use and quota.
 import { facts, list, post } from "./api.js";
-import { fill, h } from "./dom.js";
+import { h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
+import { dataTable } from "./table.js";
 import { ago, bytes, t } from "./words.js";
 
 /** @typedef {{ user: string, groups: string[], usedBytes?: number, limitBytes?: number, level: string, measuredAt?: string }} DiskUse */
 
-const MAX_ROWS = 500;
-const COLUMNS = ["user", "used", "quota", "status", "measured"];
 const title = t("tab.disk");
 const main = frame({ me: facts().me });
 let users = await load();
@@ -21,9 +20,18 @@ const group = h(
   ...groups.map((name) => h("option", { value: name }, name)),
 );
 const status = h("p.soft", { role: "status" });
-const head = h("tr", {}, ...COLUMNS.map((column) => h("th", { scope: "col" }, t(`disk.${column}`))));
-const body = h("tbody");
-const more = h("p.soft", {}, t("disk.more", { count: MAX_ROWS }));
+const table = dataTable({
+  label: title,
+  key: ({ user }) => user,
+  columns: [
+    { id: "owner", label: t("disk.user"), header: true, value: ({ user }) => user },
+    { id: "used", label: t("disk.used"), descending: true, value: ({ usedBytes }) => usedBytes, cell: ({ usedBytes }) => (usedBytes === undefined ? "–" : bytes(usedBytes)) },
+    { id: "quota", label: t("disk.quota"), descending: true, value: ({ limitBytes }) => limitBytes, cell: ({ limitBytes }) => (limitBytes === undefined ? t("disk.unlimited") : bytes(limitBytes)) },
+    { id: "status", label: t("disk.status"), descending: true, value: ({ usedBytes, limitBytes }) => usedBytes / limitBytes, cell: levelOf },
+    { id: "measured", label: t("disk.measured"), descending: true, value: ({ measuredAt }) => Date.parse(measuredAt), cell: ({ measuredAt }) => (measuredAt ? ago(measuredAt) : t("disk.never")) },
+  ],
+  filter: t("table.filter"),
+});
 const button = h("button.plain", { type: "button", onclick: measure }, t("disk.measure"));
 
 nameTab(title);
@@ -31,8 +39,7 @@ main.append(
   h("div.section-head", {}, h("h1", {}, title), h("div.row.choose", {}, group, button)),
   h("p.soft", {}, t("disk.about")),
   status,
-  h("div.table-box", {}, h("table", { "aria-label": title }, h("thead", {}, head), body)),
-  more,
+  table.element,
 );
 draw();
 
@@ -53,23 +60,12 @@ function selected() {
 function draw() {
   const shown = selected();
   status.textContent = t("disk.total", { size: bytes(shown.reduce((sum, user) => sum + (user.usedBytes ?? 0), 0)) });
-  more.hidden = shown.length <= MAX_ROWS;
-  fill(body, ...shown.slice(0, MAX_ROWS).map(row));
+  table.set(shown);
 }
 
 /** @param {DiskUse} use */
-function row({ user, usedBytes, limitBytes, level, measuredAt }) {
-  /** @type {(column: string, content: string | HTMLElement) => HTMLElement} */
-  const cell = (column, content) => h("td", { "data-label": t(`disk.${column}`) }, content);
-  return h(
-    "tr",
-    { key: user },
-    h("th", { scope: "row", class: "c-owner" }, user),
-    cell("used", usedBytes === undefined ? "–" : bytes(usedBytes)),
-    cell("quota", limitBytes === undefined ? t("disk.unlimited") : bytes(limitBytes)),
-    cell("status", usedBytes === undefined ? "–" : h(level === "ok" ? "span" : "strong", {}, t(`disk.level.${level}`))),
-    cell("measured", measuredAt ? ago(measuredAt) : t("disk.never")),
-  );
+function levelOf({ usedBytes, level }) {
+  return usedBytes === undefined ? "–" : h(level === "ok" ? "span" : "strong", {}, t(`disk.level.${level}`));
 }
 
 /** Measures one home directory at a time, to limit the load on the disks. */

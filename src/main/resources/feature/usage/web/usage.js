@@ -129,7 +129,7 @@ function rows(items) {
   const report = dataTable({
     label,
     key: (line) => line.name,
-    filter: t("usage.filter"),
+    filter: t("table.filter"),
     columns: [
       { id: "owner", label, header: true, value: nameOf },
       ...columns.map((id) => ({ id, label: name(id), numeric: true, descending: true, value: (line) => value(line, id), cell: (line) => (formats[id] ?? hours)(value(line, id)) })),

@@ -14,6 +14,7 @@ import java.util.Map;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
+import org.carrel.support.Tables;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
@@ -151,9 +152,10 @@ class ApiProcessesTest {
             page.fill("input[name=user]", "ben");
             page.fill("input[name=password]", RunningCarrel.PASSWORD);
             page.keyboard().press("Enter");
-            page.locator("table[aria-labelledby=processes] tr:has-text('Failed') button")
-                    .first()
-                    .press("Enter");
+            Tables.act(
+                    page.locator("[aria-labelledby=processes] tr:has-text('Failed')")
+                            .first(),
+                    "Log");
             assertThat(page.locator("dialog .log")).containsText("no such database");
             page.keyboard().press("Escape");
             PublishedPageTest.assertUsable(page, "processes");

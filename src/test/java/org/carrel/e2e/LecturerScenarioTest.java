@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
 import org.carrel.support.SmtpServer;
+import org.carrel.support.Tables;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
@@ -102,14 +103,14 @@ class LecturerScenarioTest {
     }
 
     private static void recoverPassword(Page lecturer, Page student, SmtpServer mail) throws IOException {
-        press(lecturer, "Create password link: Student <b>One");
+        Tables.act(lecturer.locator("#class tr[data-name^='Student <b>One']"), "Create password link");
         assertThat(lecturer.locator("body")).containsText("has not confirmed an email address");
         student.navigate(student.url() + "courses");
         student.getByText("Confirm address").press("Enter");
         press(student, "Confirm address");
         ForgottenPasswordTest.enter(student, "#confirm-password", RunningCarrel.PASSWORD);
         assertThat(student.locator("#email")).containsText("you can get a link at s1@uni.example");
-        press(lecturer, "Create password link: Student <b>One");
+        Tables.act(lecturer.locator("#class tr[data-name^='Student <b>One']"), "Create password link");
         assertThat(lecturer.locator("body")).containsText("A link was sent");
         assertThat(mail.mails()).singleElement().asString().contains("s1@uni.example", "Choose a new password");
     }

@@ -22,6 +22,7 @@ import org.carrel.feature.publishing.details.DetailsFixture;
 import org.carrel.feature.publishing.web.PublishedInfo;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
+import org.carrel.support.Tables;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,8 +86,7 @@ class OwnerPageTest {
         assertThat(page.locator("main img")).hasJSProperty("naturalWidth", 1);
         assertThat(page.locator("main")).containsText("these nodes are not responding: n2");
         assertUsable(page, "owner-report");
-        Download bundle = page.waitForDownload(
-                () -> page.getByLabel("Download: Version 1").press("Enter"));
+        Download bundle = page.waitForDownload(() -> Tables.act(page, "Version 1", "Download"));
         try (InputStream tar = new GZIPInputStream(bundle.createReadStream())) {
             assertThat(tar).asString(StandardCharsets.ISO_8859_1).contains("index.Rmd");
         }

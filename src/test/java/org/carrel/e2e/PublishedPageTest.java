@@ -117,15 +117,14 @@ class PublishedPageTest {
         reauthenticate(ada);
         choose("two");
         submit();
-        Page preview = ada.context()
-                .waitForPage(() -> ada.getByLabel("Preview: Version 2").press("Enter"));
+        Page preview = ada.context().waitForPage(() -> Tables.act(ada, "Version 2", "Preview"));
         assertThat(preview.locator("#said")).hasText("two 134 FALSE");
         preview.close();
         assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
-        press(ada, "Make live: Version 2");
+        Tables.act(ada, "Version 2", "Make live");
         assertThat(ada.locator(".summary")).containsText("Version 2 is live.");
-        assertThat(ada.locator("#versions")).isFocused();
-        press(ada, "Roll back: Version 1");
+        assertThat(ada.getByLabel("Actions for Version 2")).isFocused();
+        Tables.act(ada, "Version 1", "Roll back");
         assertThat(ada.locator(".summary")).containsText("Version 1 is live.");
         Tables.act(ada, "ada", "Log");
         assertThat(ada.locator("dialog .log")).containsText("Listening");
@@ -166,8 +165,7 @@ class PublishedPageTest {
         ada.locator("#memory-limit").fill("390");
         submit();
         assertThat(ada.locator("section[aria-labelledby=memory]")).containsText("390 MiB");
-        Download bundle =
-                ada.waitForDownload(() -> ada.getByLabel("Download: Version 3").press("Enter"));
+        Download bundle = ada.waitForDownload(() -> Tables.act(ada, "Version 3", "Download"));
         assertThat(bundle.suggestedFilename()).isEqualTo("q3-b-1-3.tar.gz");
         assertThat(ada.locator(".chart")).containsText("0 visits in the last 30 days.");
         assertThat(ada.locator("main")).containsText("Sales by <i>region");
@@ -241,7 +239,7 @@ class PublishedPageTest {
     private void crashAndStopOutdated(Page ben) throws IOException {
         ben.waitForFunction("window.Shiny?.shinyapp?.isConnected()");
         ben.evaluate("Shiny.setInputValue('crash', 1)");
-        press(ada, "Make live: Version 2");
+        Tables.act(ada, "Version 2", "Make live");
         assertThat(ada.locator(".troubles")).containsText("The page crashed.no such column");
         assertThat(ada.locator(".use tbody")).containsText("ben · version 1Had an error");
         assertUsable(ada, "crash");

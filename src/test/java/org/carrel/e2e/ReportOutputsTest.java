@@ -30,6 +30,7 @@ import org.carrel.support.Chromium;
 import org.carrel.support.LocalCran;
 import org.carrel.support.Needs;
 import org.carrel.support.SmtpServer;
+import org.carrel.support.Tables;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -147,7 +148,7 @@ class ReportOutputsTest {
             openEarlierOutput(portal);
             portal.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("Reports"))
                     .click();
-            press(portal, "Unsubscribe: rmd-static");
+            Tables.act(portal, "rmd-static", "Unsubscribe");
             assertThat(portal.locator("tbody button")).hasText("Subscribe");
             assertUsable(portal, "reports");
         }
@@ -195,7 +196,7 @@ class ReportOutputsTest {
         assertThat(earlier.locator("body")).containsText("Today is tuesday");
         assertThat(earlier.url()).doesNotStartWith(carrel.portal());
         try (ZipFile zip = new ZipFile(portal.waitForDownload(
-                        () -> portal.getByLabel("Download: ").last().click())
+                        () -> Tables.act(portal.locator("tbody tr").last(), "Download"))
                 .path()
                 .toFile())) {
             assertThat(zip.stream().map(ZipEntry::getName)).containsExactly("tides.html");

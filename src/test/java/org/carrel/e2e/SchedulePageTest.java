@@ -19,6 +19,7 @@ import org.carrel.support.Chromium;
 import org.carrel.support.ConsoleErrors;
 import org.carrel.support.Needs;
 import org.carrel.support.SmtpServer;
+import org.carrel.support.Tables;
 import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,7 +106,7 @@ class SchedulePageTest {
     }
 
     private static void deleteOutput(RunningCarrel carrel, Page page, Locator section) throws Exception {
-        section.getByText("Delete output").press("Enter");
+        Tables.act(section.locator("tr:has-text('Delete output')"), "Delete output");
         page.locator("dialog .danger").press("Enter");
         assertThat(section.getByText("Delete output")).hasCount(0);
         String run = carrel.get("ada", "/api/v1/published/sales/runs")
@@ -125,11 +126,11 @@ class SchedulePageTest {
         assertThat(newest).containsText("ada");
         assertThat(newest).containsText("region=<b>west");
         assertUsable(page, "schedule");
-        newest.getByText("Log").press("Enter");
+        Tables.act(newest, "Log");
         assertThat(page.locator("dialog .log")).containsText("index.Rmd");
         assertUsable(page, "schedule-log");
         page.keyboard().press("Escape");
-        newest.getByText("Stop").press("Enter");
+        Tables.act(newest, "Stop");
         assertThat(newest).containsText("Failed");
     }
 }

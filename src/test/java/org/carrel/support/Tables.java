@@ -14,17 +14,17 @@ public final class Tables {
         return page.locator("tr[data-name=\"" + name.replace("\\", "\\\\").replace("\"", "\\\"") + "\"]");
     }
 
-    /// Chooses an item from a row's menu.
+    /// Chooses an item from a row's menu, by keyboard.
     public static void act(Page page, String row, String item) {
         act(row(page, row), item);
     }
 
     public static void act(Locator row, String item) {
         if (row.locator(".menu").getAttribute("open") == null)
-            row.locator(".menu summary").click();
+            row.locator(".menu summary").press("Enter");
         row.locator(".menu-matter")
                 .getByText(item, new Locator.GetByTextOptions().setExact(true))
-                .click();
+                .press("Enter");
     }
 
     /// Returns the items of a row's menu, without opening it.
