@@ -84,7 +84,7 @@ class LargeListsTest {
                             .newContext(new Browser.NewContextOptions().setLocale("en")))
                     .newPage();
             page.setDefaultTimeout(TIMEOUT_MS);
-PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MS);
+            PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MS);
             PortalSignInSteps.signIn(page, carrel, "admin");
             page.navigate("about:blank");
             createFiles();

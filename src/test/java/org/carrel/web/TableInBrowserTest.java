@@ -34,7 +34,8 @@ class TableInBrowserTest {
     private static final String NEW_TABLE = """
             async () => {
               const { dataTable } = await import("/web/table.js");
-              Object.assign(window, { built: [], deleted: [], draws: 0, failure: "" });
+              const built = [], draws = []; // The previous table may still redraw.
+              Object.assign(window, { built, draws, deleted: [], failure: "" });
               window.files = (length) => Array.from({ length }, (_, i) => ({ name: `f${i + 1}`, size: i + 1 }));
               const remove = (rows) => {
                 if (failure) throw new Error(failure);
@@ -46,14 +47,14 @@ class TableInBrowserTest {
                   { id: "name", label: "Name", header: true, value: (row) => row.name,
                     cell: (row) => (built.push(row.name), row.name) },
                   { id: "size", label: "Size", descending: true, value: (row) => row.size }],
-                count: (total) => (draws++, `${total} files`),
+                count: (total) => (draws.push(total), `${total} files`),
                 actions: (row) => [{ label: "Delete", danger: true, run: () => remove([row]) }, { label: "Open", href: "#" }],
                 bulkActions: [{ label: "Delete", danger: true, run: remove, applies: (row) => row.name !== "f11" }],
                 more: async () => table.set(files(8)),
               });
               document.querySelector("main").replaceChildren(document.querySelector("h1"), table.element);
               table.set(files(12));
-              built.length = draws = 0;
+              built.length = draws.length = 0;
             }""";
 
     private final ConsoleErrors console = new ConsoleErrors();
@@ -111,7 +112,7 @@ class TableInBrowserTest {
     void a_burst_of_updates_is_drawn_once_and_rebuilds_only_visible_rows_that_changed() {
         page.evaluate("[...files(500), { name: 'f2', size: 77 }].forEach((row) => table.put(row))");
         assertThat(Tables.row(page, "f2")).containsText("77");
-        assertThat(page.evaluate("[draws, ...built]")).isEqualTo(List.of(1, "f2"));
+        assertThat(page.evaluate("[draws.length, ...built]")).isEqualTo(List.of(1, "f2"));
     }
 
     @Test
@@ -217,6 +218,18 @@ class TableInBrowserTest {
         assertThat(page.locator("main")).hasAttribute("aria-busy", "true");
         held.getFirst().resume();
         assertThat(page.locator(".loading")).isHidden();
+    }
+
+    @Test
+    void a_bar_is_shown_before_the_pages_script_has_drawn_anything() {
+        try (Page other = page.context().newPage()) {
+            other.route(
+                    "**/history.js", it -> it.fulfill(new Route.FulfillOptions().setContentType("text/javascript")));
+            other.navigate(portal.url("/history"));
+            String height = "getComputedStyle(document.body, '::before').height";
+            assertThat(other.evaluate(height)).isEqualTo("3px");
+            assertThat(page.evaluate(height)).isEqualTo("auto");
+        }
     }
 
     private void assertRows(String... names) {
