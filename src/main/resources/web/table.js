@@ -97,12 +97,6 @@ class DataTable {
     this.#drawSoon();
   }
 
-  /** @param {string} key */
-  remove(key) {
-    this.#model.remove(key);
-    this.#drawSoon();
-  }
-
   /** Rebuilds the visible rows, for cells that depend on more than their row, such as the current time. */
   refresh() {
     for (const row of this.#drawn.values()) row.source = "";

@@ -36,12 +36,6 @@ export class TableModel {
     this.#sorted = undefined;
   }
 
-  /** @param {string} key */
-  remove(key) {
-    this.selection.delete(key);
-    if (this.rows.delete(key)) this.#sorted = undefined;
-  }
-
   invalidate() {
     this.#sorted = undefined;
     this.#texts = new WeakMap();

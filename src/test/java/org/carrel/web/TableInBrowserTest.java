@@ -39,7 +39,8 @@ class TableInBrowserTest {
               window.files = (length) => Array.from({ length }, (_, i) => ({ name: `f${i + 1}`, size: i + 1 }));
               const remove = (rows) => {
                 if (failure) throw new Error(failure);
-                for (const { name } of rows) deleted.push(name), table.remove(name);
+                deleted.push(...rows.map(({ name }) => name));
+                table.set(files(12).filter(({ name }) => !deleted.includes(name)));
               };
               window.table = dataTable({
                 label: "Files", key: (row) => row.name, sort: "name", filter: "Filter", pageSize: 3,
