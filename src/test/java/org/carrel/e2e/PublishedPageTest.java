@@ -254,7 +254,7 @@ class PublishedPageTest {
         assertThat(ada.locator("dialog")).containsText("including 3 versions, its secrets and its access settings");
         assertUsable(ada, "delete");
         ada.locator("dialog .danger").press("Enter");
-        assertThat(ada.locator(".empty")).hasText("No apps have been published yet.");
+        assertThat(ada.getByText("No apps have been published yet.")).isVisible();
     }
 
     private void choose(String data) throws IOException {
