@@ -307,7 +307,13 @@ scenario_container_kinds() {
 }
 
 # A lecturer imports and helps a class in a browser, and cannot sign in as a student.
-scenario_lecturer() { junit LecturerScenarioTest,ForgottenPasswordTest; }
+scenario_lecturer() { junit LecturerScenarioTest; }
+
+# A student resets a forgotten password on two gateways, and beside a gateway of the last release.
+scenario_forgotten_password() {
+    build_release "$ROOT" "${RELEASES%% *}"
+    junit ForgottenPasswordTest "from=$older"
+}
 
 # A lecturer hands out a notebook to 60 students on three nodes, and collects it while a node is down.
 scenario_assignments() { junit AssignmentScenarioTest "students=$(size 60 12)"; }

@@ -16,6 +16,8 @@ nameTab(t("account.title"));
 const asked = new URLSearchParams(location.search);
 const tokens = h("ul.troubles");
 const made = h("div", { hidden: true });
+// The first section would otherwise grow, and push the others away under the pointer.
+await showEmail();
 main.append(
   h("h1", {}, t("account.title")),
   h("p.soft", {}, t("frame.signed-in", { user: me.user })),
@@ -46,7 +48,6 @@ main.append(
   ),
 );
 showTokens();
-showEmail();
 if (asked.has("reset")) {
   history.replaceState(null, "", location.pathname);
   toast(t("account.changed"));

@@ -8,7 +8,7 @@ import { t } from "./words.js";
 
 const MAX_ADDRESS_LENGTH = 254;
 const title = h("h2", { id: "email-title", tabindex: "-1" }, t("email.title"));
-const state = h("div.email-state", {}, h("p.soft", {}, t("email.loading")));
+const state = h("div.email-state");
 const outcome = h("p", { role: "status" });
 const typed = h("input", { id: "address", type: "email", required: true, maxlength: MAX_ADDRESS_LENGTH, autocomplete: "email" });
 const form = h("form", { hidden: true, onsubmit: change }, h("div.field", {}, h("label", { for: "address" }, t("email.new")), typed), h("div.row", {}, h("button.plain", { type: "submit" }, t("email.send"))));

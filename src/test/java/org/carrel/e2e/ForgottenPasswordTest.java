@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.carrel.base.json.Json;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Needs;
@@ -22,19 +24,21 @@ import org.carrel.support.tier.LongScenario;
 import org.junit.jupiter.api.Test;
 
 /// A student confirms an address and resets the password, with the keyboard and on two gateways.
-@LongScenario("lecturer")
+@LongScenario("forgotten-password")
 @Needs({Needs.Thing.PERL, Needs.Thing.CHROMIUM})
 class ForgottenPasswordTest {
     private static final String NEW_PASSWORD = "a desk by the window";
 
     private final SmtpServer mail = new SmtpServer(Optional.empty());
+    private final String settings =
+            "mail: {server: 'smtp://127.0.0.1:%d', from: carrel@uni.example}\n".formatted(mail.port());
     private final List<String> errors = new CopyOnWriteArrayList<>();
 
     ForgottenPasswordTest() throws IOException {}
 
     @Test
     void a_link_needs_all_gateways_and_works_once() throws Exception {
-        String settings = "mail: {server: 'smtp://127.0.0.1:%d', from: carrel@uni.example}\n".formatted(mail.port());
+
         try (mail;
                 LocalCluster cluster = new LocalCluster("127.0.223.", 2, _ -> "", settings);
                 Playwright playwright = Chromium.playwright()) {
@@ -72,6 +76,42 @@ class ForgottenPasswordTest {
                     .doesNotContain("ben");
             assertThat(errors).isEmpty();
         }
+    }
+
+    /// The parameter `from` is a built checkout of 0.10.0 or later.
+    @Test
+    void an_older_gateway_shares_the_address_and_does_not_prevent_a_reset() throws Exception {
+        List<String> release = List.of(System.getProperty("carrel.from") + "/carrel");
+        try (mail;
+                LocalCluster cluster = new LocalCluster("127.0.224.", 2, _ -> "", settings, release);
+                SimpleHttp newer = new SimpleHttp(cluster.nodes().getFirst().portal());
+                SimpleHttp older = new SimpleHttp(cluster.nodes().getLast().portal())) {
+            RunningCarrel upgraded = cluster.nodes().getFirst();
+            String user = Json.text(Map.of("user", "zoe", "password", RunningCarrel.PASSWORD));
+            String address = Json.text(Map.of("address", "zoe@home.example"));
+            older.send("POST", "/api/v1/users", SimpleHttp.basic("admin", RunningCarrel.PASSWORD), user);
+            var token = SimpleHttp.bearer(upgraded.token("zoe"));
+            older.send("POST", "/api/v1/report-address", token, address);
+            upgraded.upgrade();
+            cluster.awaitUp();
+
+            assertThat(newer.send("POST", "/api/v1/me/email/confirmation", token, Json.text(Map.of("code", lastCode())))
+                            .body())
+                    .contains("zoe@home.example")
+                    .doesNotContain("resetAddress");
+            older.await("/api/v1/report-address", token, "zoe@home.example");
+            newer.send("POST", "/api/v1/me/email", SimpleHttp.basic("zoe", RunningCarrel.PASSWORD), address);
+            var form = Map.of("Origin", upgraded.portal(), "Content-Type", "application/x-www-form-urlencoded");
+            newer.send("POST", "/forgot-password", form, "user=zoe");
+            Await.until("the link", () -> mail.mails().size() == 2);
+            String reset = "code=" + lastCode() + "&password=" + NEW_PASSWORD.replace(' ', '+');
+            assertThat(newer.send("POST", "/reset-password", form, reset).statusCode())
+                    .isEqualTo(303);
+        }
+    }
+
+    private String lastCode() {
+        return linkIn(mail.mails().getLast()).split("=", 2)[1];
     }
 
     private void confirmAddress(Page page, RunningCarrel node) throws Exception {

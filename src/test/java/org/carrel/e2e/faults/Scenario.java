@@ -79,6 +79,7 @@ final class Scenario {
         repeat(at, 2, Action.ENROLL, Action.CHANGE_AUDIENCE);
         repeat(at, 1, Action.HAND_OUT, Action.COLLECT);
         perform(Action.FORGET_PASSWORD, at);
+        perform(Action.REUSE_RESET_LINK, anyGateway());
         check();
         repeat(at, 1, Action.WRITE_IN_FOLDER);
     }
