@@ -95,6 +95,7 @@ class MyFilesPageTest {
             page.selectOption(".language", "en");
             useLargeFolder();
             cancelUpload();
+            deleteLargeFolder();
             appearance.assertAll();
             console.assertNoOthers();
         }
@@ -254,6 +255,14 @@ class MyFilesPageTest {
         press("Delete");
         page.locator("dialog .danger").press("Enter");
         assertThat(page.locator("#toasts")).containsText("111 items were deleted");
+    }
+
+    /// A snapshot of the large folder would still be running while the test deletes Carrel's directory.
+    private void deleteLargeFolder() throws Exception {
+        assertThat(carrel.send("admin", "DELETE", "/api/v1/files?path=many", "").statusCode())
+                .isEqualTo(204);
+        carrel.send("admin", "POST", "/api/v1/files/content?path=last", FIRST);
+        awaitVersion("last", FIRST);
     }
 
     private void choose(String button) {
