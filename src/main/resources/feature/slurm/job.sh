@@ -31,6 +31,9 @@ delete_directory() {
     trap '' TERM
     [[ -O $carrel_directory && ! -L $carrel_directory ]] || return
     chmod -R u+rwX "$carrel_directory"
+    if [[ -n ${carrel_log:-} && -s $carrel_directory/.undelivered ]]; then
+        install -m 600 "$carrel_directory/.undelivered" "$HOME/$carrel_log"
+    fi
     rm -rf "$carrel_directory"
 }
 
@@ -53,6 +56,7 @@ require() {
 # run_session CARREL [LOG]
 # LOG is a file in the home directory for the output that could not be delivered to Carrel.
 run_session() {
+    carrel_log=${2:-}
     # These variables would pass --export=NONE on to every srun and sbatch that the user runs in the session.
     unset SLURM_EXPORT_ENV SLURM_GET_USER_ENV
     export LANG=${LANG:-C.UTF-8}
@@ -67,7 +71,6 @@ run_session() {
     wait "$carrel_pid"
     local status=$?
     [[ -e $carrel_directory/.started ]] || fail 83 "$(head -n 1 "$carrel_directory/.errors")"
-    [[ -z ${2:-} || ! -s $carrel_directory/.undelivered ]] || install -m 600 "$carrel_directory/.undelivered" "$HOME/$2"
     exit "$status"
 }
 

@@ -36,12 +36,11 @@ final class SessionArgument {
     /// Returns the session that the argument identifies.
     /// @param idOrApp a session ID or an app name
     /// @param name the session name, which selects among several sessions of the same app
-    /// @param isForLog whether to fall back to a process of a published API, and then to an ended session
+    /// @param isForLog whether to fall back to a process of a published API, and then to an ended session or job
     static SessionInfo find(ApiClient client, String idOrApp, Optional<String> name, boolean isForLog)
             throws IOException, CommandException {
         if (ID.matcher(idOrApp).matches()) {
             Optional<SessionInfo> byId = byId(client, ApiProtocol.SESSIONS, idOrApp);
-            if (byId.isEmpty() && isForLog) byId = byId(client, ApiProtocol.JOBS, idOrApp);
             if (byId.isPresent()) return byId.get();
         }
         if (!idOrApp.matches("[a-zA-Z0-9_-]{1,64}"))
@@ -69,6 +68,9 @@ final class SessionArgument {
             Optional<SessionInfo> process = name.isEmpty() ? apiProcess(client, idOrApp) : Optional.empty();
             if (process.isPresent()) return process.get();
             if (!sessions.isEmpty()) return sessions.getFirst();
+            Optional<SessionInfo> job =
+                    ID.matcher(idOrApp).matches() ? byId(client, ApiProtocol.JOBS, idOrApp) : Optional.empty();
+            if (job.isPresent()) return job.get();
         }
         throw new CommandException(
                 ExitCode.NOT_FOUND,

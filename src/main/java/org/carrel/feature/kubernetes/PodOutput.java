@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.feature.kubernetes.client.KubernetesRefusal;
 import org.carrel.feature.kubernetes.client.NamespaceApi;
 import org.slf4j.Logger;
@@ -19,6 +20,8 @@ final class PodOutput {
 
     private final NamespaceApi api;
     private final String pod;
+    private final AtomicLong startedReads = new AtomicLong();
+    private long keptRead;
     private volatile List<String> app = List.of();
     private volatile List<String> sidecar = List.of();
     private volatile List<JsonNode> events = List.of();
@@ -30,12 +33,20 @@ final class PodOutput {
 
     void refresh(int lines) throws InterruptedException {
         try {
-            app = readLog(PodNames.APP_CONTAINER, Math.max(lines, SAVED_LINES), app);
+            long read = startedReads.incrementAndGet();
+            keep(read, readLog(PodNames.APP_CONTAINER, Math.max(lines, SAVED_LINES), List.of()));
             sidecar = readLog(PodNames.INSIDE_CONTAINER, SIDECAR_LINES, sidecar);
         } catch (IOException e) {
             log.debug("could not read the log of a pod pod={} cause={}", pod, e.getMessage());
         }
         refreshEvents();
+    }
+
+    /// A slow read must not replace a later one, which may have the last lines of a job.
+    private synchronized void keep(long read, List<String> lines) {
+        if (read < keptRead || lines.isEmpty()) return;
+        keptRead = read;
+        app = lines;
     }
 
     void refreshEvents() throws InterruptedException {

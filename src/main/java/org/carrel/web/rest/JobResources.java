@@ -23,6 +23,7 @@ import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.session.JobKeys;
 import org.carrel.domain.session.SessionKey;
+import org.carrel.domain.text.Message;
 import org.carrel.domain.user.AccountId;
 import org.carrel.session.SessionRequest;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +86,12 @@ public record JobResources(
         long seconds = Optional.ofNullable(body.timeLimitSeconds())
                 .orElse(Math.min(maxLife.toSeconds(), Job.DEFAULT_TIME_LIMIT.toSeconds()));
         if (seconds > maxLife.toSeconds())
-            throw apiCall.refuse(400, "the time limit for this app can be at most " + DurationFormat.format(maxLife));
+            throw apiCall.refuse(
+                    400,
+                    Message.of(
+                            "start.job-too-long",
+                            "the time limit for this app can be at most {time}",
+                            DurationFormat.message(maxLife)));
         return new JobJson(body.command(), body.directory(), seconds).toJob();
     }
 

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.carrel.domain.app.Container;
+import org.carrel.domain.app.Job;
+import org.carrel.domain.app.Selection;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,18 @@ class JobScriptTest {
         Files.writeString(home.resolve("pid"), Long.toString(job.pid()));
         job.waitFor();
         assertThat(directory).doesNotExist();
+    }
+
+    @Test
+    void a_users_job_keeps_its_undelivered_output_even_if_it_is_canceled() throws Exception {
+        TestJob job = new TestJob("user1", "").running("echo result >session/.undelivered; touch ready; exec sleep 60");
+        job.app = job.app.withSelection(
+                Selection.NONE.withJob(Optional.of(new Job(List.of("fit"), "", Job.DEFAULT_TIME_LIMIT))));
+        Process script = start(job);
+        Await.until("the job runs", () -> Files.exists(home.resolve("ready")));
+        script.destroy();
+        script.waitFor();
+        assertThat(read("carrel-job-" + job.id + ".log")).isEqualTo("result\n");
     }
 
     @Test

@@ -31,7 +31,7 @@ final class TestJob {
 
     final SessionId id = LauncherContract.newId();
     final UserId user;
-    final App app;
+    App app;
     final String secret = RandomBytes.hex(32);
     String script = "exec sleep 900";
     Map<String, String> files = Map.of();
