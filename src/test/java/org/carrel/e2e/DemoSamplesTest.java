@@ -9,6 +9,8 @@ import com.microsoft.playwright.Playwright;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.carrel.api.ApiClient;
+import org.carrel.base.http.client.ServerAddress;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.FreePort;
@@ -42,9 +44,8 @@ class DemoSamplesTest {
             demo.commandPrefix = List.of("unshare", "--mount", "sh", "-c", HIDE_R, "sh");
             demo.startAgain(TIMEOUT);
             awaitSamples(demo, "page");
-            assertThat(demo.command("published", "delete", "geyser-api", "--yes")
-                            .status())
-                    .isZero();
+            ApiClient.withToken(new ServerAddress.Web(false, "localhost", demo.port), demo.tokenOf("ben", "publish"))
+                    .delete("/api/v1/published/geyser-api");
             demo.stop();
             demo.startAgain(TIMEOUT);
             awaitSamples(demo, "page");
