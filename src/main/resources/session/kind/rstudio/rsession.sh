@@ -32,25 +32,24 @@ await_previous_r() (
     return 1
 )
 
-# Prints the machine's preferences with more defaults. RStudio reads its option for the first one only after R has
+# Prints the machine's preferences with more defaults. RStudio reads its option for the profile only after R has
 # started (UserPrefsComputedLayer.cpp).
 print_preferences() (
     IFS=:
     for directory in ${XDG_CONFIG_DIRS:-} /etc; do
         machine=$(cat "$directory/rstudio/rstudio-prefs.json" 2>/dev/null) && break
     done
-    add_default run_rprofile_on_resume true
     # RStudio would save each terminal's variables in the home.
-    [ -z "${CARREL_SECRET_NAMES:-}" ] || add_default terminal_track_environment false
-    printf %s "$machine"
+    [ -z "${CARREL_SECRET_NAMES:-}" ] || machine=$(with_default "$machine" terminal_track_environment false)
+    with_default "$machine" run_rprofile_on_resume true
 )
 
-# add_default NAME VALUE
-add_default() {
-    case $machine in
-    *"\"$1\""*) ;;
-    *'"'*) machine="{\"$1\": $2, ${machine#*\{}" ;;
-    *) machine="{\"$1\": $2}" ;;
+# with_default JSON NAME VALUE
+with_default() {
+    case $1 in
+    *"\"$2\""*) printf %s "$1" ;;
+    *'"'*) printf '{"%s": %s, %s' "$2" "$3" "${1#*\{}" ;;
+    *) printf '{"%s": %s}\n' "$2" "$3" ;;
     esac
 }
 

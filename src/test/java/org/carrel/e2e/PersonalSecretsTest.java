@@ -36,6 +36,7 @@ class PersonalSecretsTest {
 
     private static final String APPS = """
               editor: {kind: vscode, admins-enter: false, memory: 64M, cpu: 0.01, command: [perl, -e, %1$s, '--']}
+              runner: {kind: vscode, memory: 64M, cpu: 0.01, command: [/usr/bin/env, code-server]}
               viewer: {kind: web, files: true, memory: 64M, cpu: 0.01, command: [perl, -e, %1$s, '--', '--socket {socket}']}
             """.formatted(SERVER);
 
@@ -59,6 +60,8 @@ class PersonalSecretsTest {
             assertThat(gateway.get("ben", sharingOf(bens)).has("hasSecrets")).isFalse();
             assertThat(share(gateway, id)).contains("Warning: this session has your personal secrets");
 
+            assertThat(runJob(gateway, "echo length=${#DB}")).contains("length=" + VALUE.length());
+
             gateway.send("ada", "DELETE", "/api/v1/me/secrets/DB", "");
             agent.awaitJournaled(id);
             restartWithAdminsEntering(agent);
@@ -77,6 +80,16 @@ class PersonalSecretsTest {
         String id = gateway.startAt("n2", user, app, "default").path("id").asText();
         assertThat(gateway.raw(user, id, "GET", "/", "")).contains("DB=[" + value + "]");
         return id;
+    }
+
+    private static String runJob(RunningCarrel gateway, String script) throws Exception {
+        String request = Json.text(Map.of("app", "runner", "command", List.of("sh", "-c", script)));
+        JsonNode job = gateway.json(
+                gateway.send("ada", "POST", "/api/v1/jobs", request).body());
+        assertThat(job.has("id")).as("%s", job).isTrue();
+        gateway.awaitState("ada", job.get("id").asText(), "ended");
+        return gateway.send("ada", "GET", "/api/v1/sessions/" + job.get("id").asText() + "/logs", "")
+                .body();
     }
 
     private static String share(RunningCarrel gateway, String id) throws Exception {

@@ -45,6 +45,7 @@ record WorkSamples(RunningRelease release) {
                 this::storeGroupFolder,
                 this::storeJob,
                 this::storeNotice,
+                this::storeSecret,
                 this::storeCourse,
                 this::storePool);
     }
@@ -94,6 +95,11 @@ record WorkSamples(RunningRelease release) {
                 with(ADMIN_PASSWORD, "Content-Type", "text/plain"),
                 TinyPackages.renvLock("tiny"));
         release.expect("an environment", path, "'active':{");
+    }
+
+    private void storeSecret() throws Exception {
+        release.send("POST", "/me/secrets/DB", release.admin(), "{'value':'x'}");
+        release.expect("a personal secret", "/me/secrets", release.admin(), 200, "DB");
     }
 
     private void storeBranch() throws Exception {

@@ -185,9 +185,9 @@ final class SessionStartup {
             if (engine.isEmpty()) runtime.recordLaunch(agentContext.now());
             Pieces extras =
                     buildExtras(session, app, plan, runsAsOwner(session, app, driver), homes, location.directory());
-            LaunchSpec plain = spec(session, app, driver, location.appEndpoint(), signOn, plan, extras);
-            LaunchSpec spec = runsAsOwner(session, app, driver) ? folders.addTo(plain, session) : plain;
-            if (runsAsOwner(session, app, driver)) spec = withPersonalSecrets(spec, session, app, location.directory());
+            LaunchSpec spec = spec(session, app, driver, location.appEndpoint(), signOn, plan, extras);
+            if (runsAsOwner(session, app, driver))
+                spec = withPersonalSecrets(folders.addTo(spec, session), session, app, location.directory());
             Handle handle = launcher.launch(withSecrets(spec, session, app, location.directory()));
             failpoint.at("after launch");
             // Keep the workload even if its handle cannot be saved, because adoption can find the workload by its
