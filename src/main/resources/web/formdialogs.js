@@ -14,11 +14,15 @@ import { t } from "./words.js";
 export function ask(title, verb, fields, then) {
   const form = /** @type {HTMLFormElement} */ (h("form", {}, ...fields, h("div.row.end", {}, h("button.plain", { type: "button", onclick: () => box.close() }, t("frame.cancel")), h("button.primary", { type: "submit" }, verb))));
   const box = dialog(title, form);
-  form.onsubmit = (event) => {
+  form.onsubmit = async (event) => {
     event.preventDefault();
     // Close first, or the next dialog would return the focus to a field of this one.
     box.close();
-    then(new FormData(form));
+    try {
+      await then(new FormData(form));
+    } catch (error) {
+      toast(/** @type {Error} */ (error).message, "bad");
+    }
   };
 }
 

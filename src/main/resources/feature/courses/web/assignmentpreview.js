@@ -11,7 +11,7 @@ const BITMAPS = ["image/png", "image/jpeg"];
 /** @param {{ path: string, bytes: number, url: string }} file */
 export async function preview({ path, bytes, url }) {
   if (bytes > MAX_BYTES || /\.pdf$/i.test(path)) return notice("work.no-preview");
-  const blob = await (await answerOf(await fetch(url), false)).blob();
+  const blob = await (await answerOf(await fetch(url))).blob();
   if (/\.(png|jpe?g)$/i.test(path)) return h("img", { alt: path, src: await dataUrl(blob) });
   const content = await blob.text();
   if (content.includes("\0")) return notice("work.no-preview");

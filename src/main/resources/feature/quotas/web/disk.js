@@ -2,6 +2,7 @@
 import { facts, list, post } from "./api.js";
 import { h } from "./dom.js";
 import { frame, nameTab, toast } from "./frame.js";
+import { groupLabel, loadGroupNames } from "./groupnames.js";
 import { dataTable } from "./table.js";
 import { ago, bytes, t } from "./words.js";
 
@@ -12,12 +13,13 @@ const main = frame({ me: facts().me });
 let users = await load();
 let isMeasuring = false;
 
-const groups = [...new Set(users.flatMap((user) => user.groups))].sort();
+await loadGroupNames(users);
+const groups = [...new Set(users.flatMap((user) => user.groups))].sort((a, b) => groupLabel(a).localeCompare(groupLabel(b)));
 const group = h(
   "select",
   { "aria-label": t("disk.group"), onchange: draw },
   h("option", { value: "" }, t("disk.all-groups")),
-  ...groups.map((name) => h("option", { value: name }, name)),
+  ...groups.map((name) => h("option", { value: name }, groupLabel(name))),
 );
 const status = h("p.soft", { role: "status" });
 const table = dataTable({

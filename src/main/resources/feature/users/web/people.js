@@ -6,6 +6,7 @@ import { confirm } from "./dialogs.js";
 import { h } from "./dom.js";
 import { ask, field, links } from "./formdialogs.js";
 import { frame, nameTab, toast } from "./frame.js";
+import { groupLabel, groupOf, loadGroupNames, parseGroups } from "./groupnames.js";
 import { dataTable } from "./table.js";
 import { ago, at, has, n, t, userName } from "./words.js";
 
@@ -39,7 +40,7 @@ const table = dataTable({
     { id: "owner", label: t("people.column.user"), header: true, value: nameOf, cell: (one) => [h("span", { title: one.email }, nameOf(one)), one.name && h("p.hint", {}, one.name)] },
     { id: "state", label: t("people.column.state"), value: stateOf, cell: (one) => h("span", { class: `chip ${CHIPS[one.state] ?? ""}` }, stateOf(one)) },
     { id: "from", label: t("people.column.from"), value: ({ from }) => (has(`people.from.${from}`) ? t(`people.from.${from}`) : from) },
-    { id: "groups", label: t("people.column.groups"), value: ({ groups }) => groups.join(", ") },
+    { id: "groups", label: t("people.column.groups"), value: ({ groups }) => groups.map(groupLabel).join(", ") },
     // Users who were never seen count as the oldest, so that sorting finds unused accounts.
     { id: "seen", label: t("people.column.seen"), descending: true, value: ({ seen }) => (seen ? Date.parse(seen) : 0), cell: lastSeen },
   ],
@@ -74,7 +75,7 @@ main.append(
 await load();
 
 function load() {
-  return list("/users").then((users) => table.set(users), (error) => table.fail(error.message));
+  return list("/users").then((users) => loadGroupNames(users).then(() => table.set(users)), (error) => table.fail(error.message));
 }
 
 /** @param {User} one */
@@ -166,7 +167,7 @@ async function dismiss(one) {
 
 /** @param {FormData} typed */
 function groupsOf(typed, name = "groups") {
-  return String(typed.get(name)).split(/[\s,;]+/).filter(Boolean);
+  return parseGroups(String(typed.get(name)));
 }
 
 function add() {
@@ -179,7 +180,7 @@ function add() {
 
 /** @param {User} one */
 function regroup(one) {
-  ask(t("people.groups.title", { user: one.user }), t("people.save"), [field("groups", t("people.column.groups"), { value: one.groups.join(", ") }), one.from !== "register" && h("p.hint", {}, t("people.groups.hint"))], (typed) => {
+  ask(t("people.groups.title", { user: one.user }), t("people.save"), [field("groups", t("people.column.groups"), { value: one.groups.map(groupLabel).join(", ") }), one.from !== "register" && h("p.hint", {}, t("people.groups.hint"))], (typed) => {
     const now = groupsOf(typed);
     change(() => post(`/users/${one.user}/groups`, { add: now.filter((group) => !one.groups.includes(group)), remove: one.groups.filter((group) => !now.includes(group)) }));
   });
@@ -188,21 +189,21 @@ function regroup(one) {
 function inviteMany() {
   const fields = [
     h("p", {}, t("people.invite-many.what")),
-    field("group", t("people.group"), { required: true, maxlength: "64", pattern: "[a-zA-Z0-9_][a-zA-Z0-9_.@\\-]*" }),
+    field("group", t("people.group"), { required: true, maxlength: "200" }),
     field("places", t("people.places"), { type: "number", min: "1", max: "1000", required: true, value: "30" }),
     field("days", t("people.days"), { type: "number", min: "1", max: "60", required: true, value: "7" }),
     h("div.row", {}, h("button.quiet.bad", { type: "button", onclick: endLinks }, t("people.end-links"))),
   ];
   ask(t("people.invite-many"), t("people.make-link"), fields, async (typed) => {
-    const wanted = { group: typed.get("group"), places: Number(typed.get("places")), expiresIn: Number(typed.get("days")) * 86400 };
+    const wanted = { group: groupOf(String(typed.get("group"))), places: Number(typed.get("places")), expiresIn: Number(typed.get("days")) * 86400 };
     const made = await change(() => post("/open-invitations", wanted));
     if (made) links(t("people.invite-many"), [made.link], t("people.link.hint", { time: at(made.expires) }));
   });
 }
 
 function inviteAgain() {
-  ask(t("roster.links"), t("people.make-links"), [h("p", {}, t("people.links.what")), field("group", t("people.links.group"), { maxlength: "64" })], async (typed) => {
-    const group = String(typed.get("group")).trim();
+  ask(t("roster.links"), t("people.make-links"), [h("p", {}, t("people.links.what")), field("group", t("people.links.group"), { maxlength: "200" })], async (typed) => {
+    const group = groupOf(String(typed.get("group")));
     const made = await change(() => post(`/invitation-links${group && `?${new URLSearchParams({ group })}`}`));
     if (!made) return;
     const invitations = made.items.map((/** @type {{ user: User }} */ item) => ({ ...item, ...item.user }));
@@ -217,7 +218,7 @@ async function endLinks(/** @type {{ target: HTMLButtonElement }} */ { target })
   if (!group.reportValidity()) return;
   target.closest("dialog")?.close();
   try {
-    if (await proven(me.user, () => remove(`/open-invitations/${group.value}`))) toast(t("people.links-ended", { group: group.value }));
+    if (await proven(me.user, () => remove(`/open-invitations/${encodeURIComponent(groupOf(group.value))}`))) toast(t("people.links-ended", { group: group.value }));
   } catch (trouble) {
     say(trouble);
   }

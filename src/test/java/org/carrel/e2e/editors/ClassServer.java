@@ -10,6 +10,7 @@ import com.microsoft.playwright.Playwright;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -153,7 +154,7 @@ final class ClassServer implements AutoCloseable {
     Page signIn(String user, Origin origin, String language, String path) {
         Page page =
                 browser.newPage(new Browser.NewPageOptions().setLocale(language).setTimezoneId("UTC"));
-        page.setDefaultTimeout((double) Sitting.TIMEOUT.toMillis());
+        page.setDefaultTimeout((double) Duration.ofMinutes(1).toMillis());
         // Editors would load news and pictures from the internet.
         page.route(Pattern.compile("^https://"), route -> route.abort());
         page.navigate("http://" + origin.host + ":" + PORT + path);
@@ -195,10 +196,14 @@ final class ClassServer implements AutoCloseable {
         return ApiClient.anonymous(new ServerAddress.Local(machine.path("/var/lib/carrel/agent/local.sock")));
     }
 
+    ApiClient passwordApiOf(String user) {
+        return ApiClient.withPassword(
+                ServerAddress.parse("http://localhost:" + PORT), user, RunningCarrel.PASSWORD.toCharArray());
+    }
+
     ApiClient apiOf(String user) throws IOException {
         ServerAddress address = ServerAddress.parse("http://localhost:" + PORT);
-        JsonNode token = ApiClient.withPassword(address, user, RunningCarrel.PASSWORD.toCharArray())
-                .post("/api/v1/tokens", Map.of("scopes", List.of("use")), JsonNode.class);
+        JsonNode token = passwordApiOf(user).post("/api/v1/tokens", Map.of("scopes", List.of("use")), JsonNode.class);
         return ApiClient.withToken(address, token.path("token").asText());
     }
 

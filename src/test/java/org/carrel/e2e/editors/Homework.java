@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.zip.ZipFile;
 import org.carrel.api.ApiClient;
 import org.carrel.base.json.Json;
+import org.carrel.e2e.RunningCarrel;
 import org.carrel.support.Await;
 import org.carrel.support.Chromium;
 import org.carrel.support.Tables;
@@ -99,10 +100,10 @@ final class Homework {
         page.waitForURL("**/courses/*");
         course = URI.create(page.url()).getPath();
         for (String user : List.of(STUDENT, ABSENT)) {
-            server.api().post("/api/v1" + course + "/members", Map.of("user", user));
+            server.passwordApiOf(LECTURER).post("/api/v1" + course + "/members", Map.of("user", user));
             try (Page own = server.signIn(user, origin, "en", "/courses")) {
                 press(own, "Accept");
-                own.getByText("Open course").waitFor();
+                own.waitForURL("**/courses/*");
             }
         }
     }
@@ -110,6 +111,7 @@ final class Homework {
     void work() throws Exception {
         visit(STUDENT, "en", course, page -> {
             page.getByText("Corrected (").waitFor();
+            page.setDefaultTimeout((double) Sitting.TIMEOUT.toMillis());
             page.getByText("Open in").press("Enter");
             Sitting sitting = Sitting.awaitEditor(page, editor);
             if (editor == Editor.RSTUDIO)
@@ -217,7 +219,23 @@ final class Homework {
         });
     }
 
+    /// The administrator never needs the name of the course's group.
     void endTerm() throws Exception {
+        server.enroll(List.of("chief"));
+        server.api().post("/api/v1/users/chief/groups", Map.of("add", List.of("admin")));
+        visit("chief", "en", "/people", page -> {
+            page.getByText(COURSE + " (course)").nth(1).waitFor();
+            Tables.act(page.locator("tr[data-key=chief]"), "Edit groups…");
+            page.fill("dialog [name=groups]", "admin, " + COURSE);
+            page.keyboard().press("Enter");
+            page.fill("input[type=password]", RunningCarrel.PASSWORD);
+            page.keyboard().press("Enter");
+            page.getByText("admin, " + COURSE + " (course)").waitFor();
+            assertUsable(page, "users");
+            page.getByText("Disk use").press("Enter");
+            page.selectOption("main select", COURSE + " (course)");
+            assertUsable(page, "disk");
+        });
         assertThat(server.machine.run("carrel end-term '" + COURSE + "' --delete --yes"))
                 .contains("Removed 2 of 2", "keeps its meetings");
         visit(
@@ -267,7 +285,7 @@ final class Homework {
     private static void submit(Page page, String field, String value) {
         page.fill("#assignment-" + field, value);
         page.press("dialog[open] button.primary", "Enter");
-        page.waitForFunction("() => !document.querySelector('dialog[open] button:disabled')");
+        page.waitForCondition(() -> page.locator("dialog[open] button:disabled").count() == 0);
     }
 
     private static Locator row(Page page, String user) {

@@ -109,7 +109,7 @@ record StudentResources(
                 Answer.Download.Content content =
                         file.isPresent() ? work.skipTo(file.get())::transferTo : work::writeZip;
                 recordRead(call, version);
-                return new Answer.Download(name, OptionalLong.empty(), content, work);
+                return new Answer.Download(name, Answer.Download.BINARY, OptionalLong.empty(), content, work);
             } catch (IOException | RuntimeException failed) {
                 work.close();
                 throw failed;
