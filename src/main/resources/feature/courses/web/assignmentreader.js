@@ -62,7 +62,7 @@ function show(title, versions, load) {
     for (const part of [file, notes, links]) fill(part);
     whenLoaded(load(version.value), (/** @type {Folder} */ folder) => {
       folder.files.sort((a, b) => Number(!a.changed) - Number(!b.changed) || Number(a.path[0] === ".") - Number(b.path[0] === "."));
-      fill(file, folder.files.map(({ path, changed }) => h("option", {}, changed ? t("work.changed-file", { path }) : path)));
+      file.replaceChildren(...folder.files.map(({ path, changed }) => h("option", {}, changed ? t("work.changed-file", { path }) : path)));
       fill(notes, folder.notes.map((note) => note && h("p.hint", {}, note)));
       file.onchange = () => showFile(folder);
       showFile(folder);

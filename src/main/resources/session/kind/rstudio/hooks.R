@@ -14,6 +14,14 @@ local(envir = new.env(parent = baseenv()), {
   })
   setHook("shiny.onAppStop", function(url) unlink(port_file))
 
+  # In a project without packages, renv 1.0.7 asks from .Rprofile whether to restore them. RStudio cannot show a
+  # question that early, and its page stays blank. The name distinguishes this value from one that a profile sets.
+  during_startup <- c(carrel = FALSE)
+  options(renv.prompt.enabled = during_startup)
+  setHook("rstudio.sessionInit", function(is_new) {
+    if (identical(getOption("renv.prompt.enabled"), during_startup)) options(renv.prompt.enabled = NULL)
+  })
+
   # R has just read the Renviron files. The next session must read them again instead of restoring their values.
   add_variables_for_resume_sh <- function() {
     file <- file.path(state, "carrel-variables")

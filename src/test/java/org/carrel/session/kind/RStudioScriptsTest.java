@@ -54,6 +54,12 @@ class RStudioScriptsTest {
     }
 
     @Test
+    void renv_may_ask_questions_only_after_rstudio_has_started() throws Exception {
+        String print = "cat(getOption('renv.prompt.enabled', TRUE))";
+        assertThat(session(print, INITIALIZE, print)).isEqualTo("FALSETRUE");
+    }
+
+    @Test
     void saved_objects_survive_a_crash_until_the_user_has_removed_all_of_them() throws Exception {
         session("thesis <- 'kept'; scratch <- 1", SAVE);
         session(RESTORE, INITIALIZE, "rm(scratch)");
