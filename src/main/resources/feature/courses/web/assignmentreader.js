@@ -87,7 +87,7 @@ function show(title, versions, load) {
     fill(content, h("p.soft", {}, t("frame.loading")));
     response.then(
       (result) => request === requests && draw(result),
-      (error) => request === requests && fill(content, h("p", { role: "alert" }, t(error.status === 404 ? "work.outcome.missing" : "work.outcome.failed"))),
+      (error) => request === requests && fill(content, h("p", { role: "alert" }, t(error.status === 404 ? "work.outcome.missing" : "work.outcome.failed")), h("p.hint", {}, error.message)),
     );
   }
 }

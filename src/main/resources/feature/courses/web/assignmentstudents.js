@@ -14,7 +14,7 @@ const COLUMNS = [
   statusColumn("now", (row) => row.now ?? { status: "checking" }),
   statusColumn("collected", (row) => row.collections[0]),
   { id: "deadline", label: t("work.column.deadline"), value: (row) => row.deadline && Date.parse(row.deadline), cell: (row) => [row.deadline ? at(row.deadline) : "–", row.extended && h("p.hint", {}, t("work.extended"))] },
-  { id: "feedback", label: t("work.column.feedback"), value: (row) => row.feedbackAt && Date.parse(row.feedbackAt), cell: (row) => (row.feedbackAt ? at(row.feedbackAt) : "–") },
+  { id: "feedback", label: t("work.column.feedback"), wide: true, value: (row) => row.feedbackAt && Date.parse(row.feedbackAt), cell: (row) => (row.feedbackAt ? at(row.feedbackAt) : "–") },
 ];
 
 /**

@@ -5,19 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.carrel.base.http.Answer;
 import org.carrel.base.http.Feed;
 import org.carrel.base.http.Request;
-import org.carrel.base.http.RequestHead;
 import org.carrel.domain.user.Principal;
 import org.carrel.domain.user.Scope;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.FakeUsers;
+import org.carrel.support.OpenRequest;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +25,7 @@ class OpenCallsTest {
     private static final Principal ADA = new Principal(new UserId("ada"), Set.of("lab", "choir"), Set.of(Scope.USE));
 
     private final FakeUsers users = new FakeUsers();
+    /// A request with a password, whose sender the gateway does not know.
     private final OpenRequest request = new OpenRequest(
             TestRequest.get("/"),
             Optional.empty(),
@@ -34,24 +33,6 @@ class OpenCallsTest {
             InputStream.nullInputStream(),
             new ArrayList<>());
     private final ApiCall call = new ApiCall(request, Optional.of(ADA), Map.of(), users.statuses);
-
-    /// A request with a password, whose sender the gateway does not know.
-    private record OpenRequest(
-            RequestHead head,
-            Optional<Principal> principal,
-            AuthMethod authMethod,
-            InputStream body,
-            List<BooleanSupplier> decisions)
-            implements Request {
-        @Override
-        public void recheckWith(BooleanSupplier isAllowed) {
-            decisions.add(isAllowed);
-        }
-
-        boolean isAllowed() {
-            return decisions.stream().allMatch(BooleanSupplier::getAsBoolean);
-        }
-    }
 
     @BeforeEach
     void addUser() {

@@ -73,7 +73,7 @@ record StudentResources(
     }
 
     private Answer status(ApiCall call) {
-        Version version = call.authorize(it -> requireVersion(it, Optional.empty()));
+        Version version = requireVersion(call, Optional.empty());
         try {
             WorkChanges changes = read(version, STATUS_TIMEOUT).changes();
             return ApiCall.json(
@@ -87,7 +87,7 @@ record StudentResources(
     }
 
     private Answer files(ApiCall call) {
-        Version version = call.authorize(it -> requireVersion(it, it.parameter("collection")));
+        Version version = requireVersion(call, call.parameter("collection"));
         try {
             OpenedWork.Listing listing = read(version, LIST_TIMEOUT);
             WorkChanges changes =
@@ -100,7 +100,7 @@ record StudentResources(
     }
 
     private Answer download(ApiCall call) throws InterruptedException {
-        Version version = call.authorize(it -> requireVersion(it, it.parameter("collection")));
+        Version version = requireVersion(call, call.parameter("collection"));
         Optional<HomePath> file = call.value("path", HomePath::new);
         String name = file.map(HomePath::name).orElse(version.student().user().externalName() + ".zip");
         try {
@@ -156,9 +156,9 @@ record StudentResources(
 
     private Version requireVersion(ApiCall call, Optional<String> collectionId) {
         Assignment assignment = requests.requireAssignment(call);
-        CourseMember student = requests.requireStudent(call, assignment, call.pathUser());
+        CourseMember student = call.authorize(it -> requests.requireStudent(it, assignment, it.pathUser()));
         // Administrators can download archives, but students have opened their folders only to the staff.
-        if (collectionId.isEmpty()) requests.requireStaffAccount(call, assignment.course());
+        if (collectionId.isEmpty()) call.authorize(it -> requests.requireStaffAccount(it, assignment.course()));
         Optional<WorkCollection> collection =
                 collectionId.map(id -> AssignmentRequests.requireCollection(call, assignment, id));
         // Without a receipt, a folder with this name in the archive belongs to a former user.

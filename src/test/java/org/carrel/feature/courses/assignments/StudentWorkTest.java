@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.carrel.base.http.Answer;
 import org.carrel.domain.user.AccountId;
 import org.carrel.feature.files.api.FileEntries;
 import org.carrel.support.MergeLaws;
+import org.carrel.support.OpenRequest;
 import org.carrel.support.TestRequest;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +111,17 @@ class StudentWorkTest extends AssignmentSteps {
         course.roles.remove("s1");
         assertThat(api.send(TestRequest.get(student + "/files").as("lea")).status())
                 .isEqualTo(404);
+    }
+
+    @Test
+    void a_download_of_work_continues_until_the_student_leaves() throws Exception {
+        handOut();
+        TestRequest sent = TestRequest.get(path + "/students/s1/content").as("lea");
+        var request = new OpenRequest(sent.head(), sent.principal(), sent.authMethod(), sent.body(), new ArrayList<>());
+        assertThat(api.api.answer(request)).isInstanceOf(Answer.Download.class);
+        assertThat(request.isAllowed()).isTrue();
+        course.roles.remove("s1");
+        assertThat(request.isAllowed()).isFalse();
     }
 
     @Test
