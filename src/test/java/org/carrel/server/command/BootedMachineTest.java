@@ -87,6 +87,7 @@ class BootedMachineTest {
             "old=$(systemctl show -P MainPID carrel); kill -9 $old && tail --pid=$old -f /dev/null");
 
     @Test
+    @LongScenario("booted-service")
     void sessions_outlive_the_service_and_have_limits_of_their_own() throws Exception {
         try (BootedLinux machine = BootedLinux.boot(UNITS, BootedMachineTest::install)) {
             machine.run(". /srv/user.sh; carrel_is_ready; sign_in ada:" + PASSWORD);
