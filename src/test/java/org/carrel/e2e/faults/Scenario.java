@@ -78,6 +78,8 @@ final class Scenario {
         repeat(at, 1, Action.UPLOAD_FOLDER, Action.WRITE_PIN, Action.SET_SCHEDULE, Action.PUBLISH, Action.PLAN_COURSE);
         repeat(at, 2, Action.ENROLL, Action.CHANGE_AUDIENCE);
         repeat(at, 1, Action.HAND_OUT, Action.COLLECT);
+        insist(at, Action.EXTEND_DEADLINE, Action.EXTEND_FOR_STUDENT, Action.CORRECT_HANDOUT, Action.RETURN_FEEDBACK);
+        insist(at, Action.COPY_FILE, Action.UNPACK_FILE, Action.STORE_SECRET, Action.APPROVE_EDITOR);
         perform(Action.FORGET_PASSWORD, at);
         perform(Action.REUSE_RESET_LINK, anyGateway());
         check();
@@ -128,8 +130,8 @@ final class Scenario {
         Gateway at = pick.any(cluster.allBut(victim));
         perform(Action.WRITE_FILE, at);
         insist(Action.MOVE_HOME, (_, _) -> homes.moveHome(at, victim), at);
-        for (Action action : List.of(Action.WRITE_IN_FOLDER, Action.UPLOAD_FILE, Action.HAND_OUT, Action.ANSWER))
-            insist(action, action.step, at);
+        insist(at, Action.CORRECT_HANDOUT, Action.RETURN_FEEDBACK);
+        insist(at, Action.WRITE_IN_FOLDER, Action.UPLOAD_FILE, Action.HAND_OUT, Action.ANSWER);
     }
 
     /// Ensures that both sides change the same things, and that the side with more changes does not make the last one.
@@ -139,6 +141,10 @@ final class Scenario {
             for (int i = 0; i < 3; i++) perform(rivals.getFirst(), order.getFirst());
             perform(pick.any(rivals), order.getLast());
         }
+    }
+
+    private void insist(Gateway at, Action... actions) throws Exception {
+        for (Action action : actions) insist(action, action.step, at);
     }
 
     /// Makes other random choices until the action is acknowledged.
