@@ -44,7 +44,7 @@ final class LoginThrottle {
     synchronized Optional<Duration> attempt(String user, InetAddress address) {
         Instant now = clock.instant();
         String byUser = byUser(user);
-        String byAddress = "from " + ClientNetwork.of(address);
+        String byAddress = byAddress(address);
         Duration wait = longer(remainingWait(byUser, now), remainingWait(byAddress, now));
         if (wait.isPositive()) return Optional.of(wait);
         count(byUser, FREE_PER_USER, now);
@@ -55,9 +55,22 @@ final class LoginThrottle {
     /// Records a successful sign-in, which resets the user's counter and refunds one attempt to the address.
     synchronized void succeeded(String user, InetAddress address) {
         attempts.remove(byUser(user));
-        attempts.computeIfPresent(
-                "from " + ClientNetwork.of(address),
-                (_, it) -> new Attempts(Math.max(0, it.count() - 1), it.last(), it.last()));
+        refund(byAddress(address));
+    }
+
+    /// Refunds one attempt after a sign-in with an address from a class list. The counter is not reset, because
+    /// another person may use the same address as a name at an identity provider.
+    synchronized void succeededWithAlias(String alias, InetAddress address) {
+        refund(byUser(alias));
+        refund(byAddress(address));
+    }
+
+    private void refund(String key) {
+        attempts.computeIfPresent(key, (_, it) -> new Attempts(Math.max(0, it.count() - 1), it.last(), it.last()));
+    }
+
+    private static String byAddress(InetAddress address) {
+        return "from " + ClientNetwork.of(address);
     }
 
     private static String byUser(String name) {

@@ -172,16 +172,19 @@ public final class SignInService {
         for (Authenticator authenticator : authenticators) {
             switch (authenticateWith(authenticator, credentials)) {
                 case Verdict.Authenticated(var account) -> {
-                    return completeSignIn(account, credentials, authenticator, from);
+                    refundAttempt(account, credentials, from);
+                    return completeSignIn(account, authenticator, from);
                 }
                 case Verdict.ConfirmsOnly(var account) -> {
-                    loginThrottle.succeeded(credentials.name(), from);
+                    refundAttempt(account, credentials, from);
                     return new Outcome.ConfirmsOnly(account);
                 }
                 case Verdict.ExternallyAuthenticated(var claims) -> {
                     return switch (enrol(claims, Optional.empty())) {
-                        case Enrolled.Accepted(var account) ->
-                            completeSignIn(account, credentials, authenticator, from);
+                        case Enrolled.Accepted(var account) -> {
+                            loginThrottle.succeeded(credentials.name(), from);
+                            yield completeSignIn(account, authenticator, from);
+                        }
                         case Enrolled.Refused(var word, var reason) -> {
                             logRefusal(credentials.name(), authenticator.name(), from, reason);
                             yield new Outcome.Refused(word, reason);
@@ -230,9 +233,12 @@ public final class SignInService {
         }
     }
 
-    private Outcome completeSignIn(
-            Account account, Credentials credentials, Authenticator authenticator, InetAddress from) {
-        loginThrottle.succeeded(credentials.name(), from);
+    private void refundAttempt(Account local, Credentials credentials, InetAddress from) {
+        if (credentials.user().equals(Optional.of(local.user()))) loginThrottle.succeeded(credentials.name(), from);
+        else loginThrottle.succeededWithAlias(credentials.name(), from);
+    }
+
+    private Outcome completeSignIn(Account account, Authenticator authenticator, InetAddress from) {
         LOG.info("signed in user={} from={} by={}", account.user(), from.getHostAddress(), authenticator.name());
         onSignIn.accept(account.user());
         return new Outcome.Success(account);

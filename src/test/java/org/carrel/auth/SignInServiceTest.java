@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests signing in with several authenticators configured.
 class SignInServiceTest {
     private static final Account ADMIN = new Account(new UserId("admin"), Set.of("admin"), "1");
+    private static final String ALIAS = "ben@lab.example";
 
     @TempDir
     Path directory;
@@ -41,7 +43,11 @@ class SignInServiceTest {
 
         @Override
         public Verdict authenticate(Credentials credentials) {
-            return credentials.name().equals("admin") ? new Verdict.Authenticated(ADMIN) : new Verdict.UnknownUser();
+            boolean isAlias =
+                    credentials.name().equals(ALIAS) && credentials.password().equals("right");
+            return isAlias || credentials.name().equals("admin")
+                    ? new Verdict.Authenticated(ADMIN)
+                    : new Verdict.UnknownUser();
         }
     }
 
@@ -79,18 +85,34 @@ class SignInServiceTest {
         }
     }
 
-    @Test
-    void slow_directories_do_not_block_sign_ins_from_the_users_file() throws Exception {
-        List<Authenticator> ways = List.of(new UsersFile(), new SlowDirectory("lab"), new SlowDirectory("library"));
-        Auth auth = new Auth(
+    private Auth open(List<Authenticator> ways, InstantSource clock) throws Exception {
+        return new Auth(
                 directory,
-                Stores.inMemory(InstantSource.system()),
+                Stores.inMemory(clock),
                 Accounts.BY_NAME,
                 Optional.empty(),
                 _ -> Optional.empty(),
                 new Auth.SignInMethods(ways, Enrolments.NONE, ProxyClaims.NONE),
-                InstantSource.system(),
+                clock,
                 Audit.NONE);
+    }
+
+    @Test
+    void a_sign_in_with_a_listed_address_does_not_erase_failed_attempts_for_that_name() throws Exception {
+        SignInService service = open(List.of(new UsersFile()), InstantSource.fixed(Instant.EPOCH))
+                .signIn();
+        TestRequest request = TestRequest.post("/sign-in");
+        for (int n = 0; n < LoginThrottle.FREE_PER_USER; n++) {
+            assertThat(service.attempt(ALIAS, "right", request)).isInstanceOf(Outcome.Success.class);
+            service.attempt(ALIAS, "wrong", request);
+        }
+        assertThat(service.attempt(ALIAS, "wrong", request)).isInstanceOf(Outcome.Throttled.class);
+    }
+
+    @Test
+    void slow_directories_do_not_block_sign_ins_from_the_users_file() throws Exception {
+        List<Authenticator> ways = List.of(new UsersFile(), new SlowDirectory("lab"), new SlowDirectory("library"));
+        Auth auth = open(ways, InstantSource.system());
         Queue<Outcome> turnedAway = new ConcurrentLinkedQueue<>();
         List<Thread> people = new ArrayList<>();
         for (int n = 0; n < 2 * SignInService.MAX_WAITING_FOR_PROVIDERS; n++) {
