@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +41,7 @@ import org.carrel.domain.session.SessionState.Ready;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.Owner.Role;
 import org.carrel.launch.Launcher.WorkloadStatus;
+import org.carrel.session.SessionExtras;
 import org.carrel.session.StartResult;
 import org.carrel.support.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +108,23 @@ class WarmSessionSupervisorTest {
             assertThat(agent.current().nodes().getFirst().sessions())
                     .as("in use")
                     .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void a_warm_session_gets_no_personal_secrets_even_when_it_is_claimed() throws Exception {
+        Set<SessionId> receivers = ConcurrentHashMap.newKeySet();
+        SessionExtras none = SessionExtras.NONE;
+        bench.extras = none.with(none.authors(), none.observer(), none.secrets(), (session, _) -> {
+            receivers.add(session.id());
+            return Map.of();
+        });
+        bench.app("cold", "answers");
+        try (Agent agent = open(AgentContext.Failpoint.NONE)) {
+            assertThat(awaitWarm(agent, 2))
+                    .contains(bench.startAndAwaitReady(agent, "ada", "desk").id());
+            Session cold = bench.startAndAwaitReady(agent, "ada", "cold");
+            assertThat(receivers).containsExactly(cold.id());
         }
     }
 
