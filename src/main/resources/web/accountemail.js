@@ -4,7 +4,7 @@ import { proven } from "./confirm.js";
 import { fill, h } from "./dom.js";
 import { t } from "./words.js";
 
-/** @typedef {{ address?: string, confirmed?: boolean, canSend?: boolean, canReset?: boolean, resetAddress?: string }} Email */
+/** @typedef {{ address?: string, confirmed?: boolean, canSend?: boolean, canReset?: boolean, resetAddress?: string, replacedAddress?: string }} Email */
 
 const MAX_ADDRESS_LENGTH = 254;
 const title = h("h2", { id: "email-title", tabindex: "-1" }, t("email.title"));
@@ -37,21 +37,23 @@ async function run(action) {
 
 async function load() {
   email = await get("/me/email");
-  const { address, confirmed, canSend, canReset, resetAddress } = email;
+  const { address, confirmed, canSend, canReset, resetAddress, replacedAddress } = email;
   form.hidden = !canSend;
   if (!canSend) return fill(state, h("p", {}, t("email.no-server")));
-  const needsConfirmation = canReset && address && address !== resetAddress;
+  // A stolen token may have replaced the address, so the user must type it to confirm it.
+  const needsConfirmation = canReset && address && address !== resetAddress && !replacedAddress;
+  const warning = canReset && replacedAddress && h("p", {}, t("email.replaced", { address: replacedAddress }));
   const buttons = [
     needsConfirmation && button("button.primary", "email.confirm", () => post("/me/email", { address }), "email.confirmed"),
     confirmed && button("button.plain", "email.remove", () => remove("/me/email"), "email.removed"),
   ].filter(Boolean);
-  fill(state, h("p", {}, address ? t("email.current", { address }) : t("email.none")), h("p.soft", {}, resetHint()), buttons.length > 0 && h("div.row", {}, buttons));
+  fill(state, h("p", {}, address ? t("email.current", { address }) : t("email.none")), warning, h("p.soft", {}, resetHint()), buttons.length > 0 && h("div.row", {}, buttons));
 }
 
 function resetHint() {
   if (!email.canReset) return t("email.reset.never");
   if (email.resetAddress) return t("email.reset.on", { address: email.resetAddress });
-  return t(email.address ? "email.reset.confirm" : "email.reset.add");
+  return t(email.address && !email.replacedAddress ? "email.reset.confirm" : "email.reset.add");
 }
 
 /**
@@ -76,7 +78,7 @@ function change(event) {
   const address = typed.value.trim();
   const { me, password, again } = facts();
   // Some identity providers cannot re-authenticate their users, who get no reset links in any case.
-  const skipsPassword = password === "none" || (again && !email.confirmed);
+  const skipsPassword = password === "none" || (again && !email.canReset);
   return run(async () => {
     if (!(await (skipsPassword ? post("/report-address", { address }) : proven(me.user, () => post("/me/email", { address }))))) return undefined;
     typed.value = "";

@@ -75,7 +75,13 @@ public final class AuthNode {
                 clock,
                 Audit.NONE);
         invitations = new UserInvitations(
-                auth.signer(), users, auth.groupInvitations(), namedInSettings::contains, _ -> Optional.empty(), clock);
+                auth.signer(),
+                users,
+                auth.groupInvitations(),
+                namedInSettings::contains,
+                _ -> Optional.empty(),
+                (_, _) -> false,
+                clock);
         legacyUsers = new LegacyUsers(store, registry);
         legacyCredentials = new LegacyCredentials(store, auth, registry, clock);
     }

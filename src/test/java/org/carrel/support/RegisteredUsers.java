@@ -63,8 +63,14 @@ public final class RegisteredUsers {
                     clock,
                     _ -> {});
             unused = new LocalUnusedAccounts(userService, file, namesWithRights::contains);
-            UserInvitations invitations =
-                    new UserInvitations(auth.signer(), userService, auth.groupInvitations(), _ -> false, unused, clock);
+            UserInvitations invitations = new UserInvitations(
+                    auth.signer(),
+                    userService,
+                    auth.groupInvitations(),
+                    _ -> false,
+                    unused,
+                    this::isResetCurrent,
+                    clock);
             users = new UserAdministration(
                     userService,
                     inFile,
@@ -77,6 +83,10 @@ public final class RegisteredUsers {
         } catch (IOException disk) {
             throw new UncheckedIOException(disk);
         }
+    }
+
+    private boolean isResetCurrent(UserId user, String stamp) {
+        return email.resets.isCurrent(user, stamp);
     }
 
     /// Adds a user without a password.

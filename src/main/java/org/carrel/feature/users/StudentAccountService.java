@@ -1,11 +1,13 @@
 package org.carrel.feature.users;
 
 import java.io.IOException;
+import java.net.URI;
 import java.util.Optional;
 import java.util.function.Function;
 import org.carrel.domain.access.AccessRule;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.MailAddress;
+import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.feature.users.api.StudentAccounts;
 import org.carrel.feature.users.api.StudentClass;
@@ -67,12 +69,13 @@ public record StudentAccountService(RosterResources imports, LocalUnusedAccounts
             return Optional.of(Message.of(
                     "student-link.no-server",
                     "this server sends no email; ask an administrator for this student's link"));
-        if (!hasResetAddress(student))
+        Optional<RegisteredUser> user = unused.users().user(student);
+        if (user.isEmpty() || !hasResetAddress(student))
             return Optional.of(Message.of(
                     "student-link.unconfirmed",
                     "this student has not confirmed an email address; ask an administrator for the link"));
         try {
-            return resets.sendForLecturer(student)
+            return resets.sendForLecturer(student, stamp -> resetLink(user.get(), stamp))
                     ? Optional.empty()
                     : Optional.of(Message.of(
                             "student-link.too-soon", "a link was sent less than five minutes ago; try again later"));
@@ -82,5 +85,12 @@ public record StudentAccountService(RosterResources imports, LocalUnusedAccounts
                     "student-link.not-sent",
                     "the mail server did not accept the email; try again later, or ask an administrator"));
         }
+    }
+
+    /// Ignores the request's `Host` header, with which the lecturer could send the student to another server.
+    private URI resetLink(RegisteredUser student, String stamp) {
+        return URI.create(InvitationLinkBuilder.build(
+                imports.users().invitations().createForReset(student, stamp),
+                imports.linkBuilder().local()));
     }
 }

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.carrel.auth.Account;
 import org.carrel.auth.GroupInvitations;
@@ -32,6 +33,8 @@ public final class UserInvitations {
     private static final String USER_TYPE = "user";
     private static final String STUDENT_TYPE = "student";
     private static final String GROUP_TYPE = "group";
+    private static final String RESET_TYPE_PREFIX = "reset:";
+    private static final Duration RESET_LIFETIME = Duration.ofDays(1);
     private static final Logger LOG = LoggerFactory.getLogger(UserInvitations.class);
     private static final Outcome USED = new Outcome.Refused(
             Message.of("invitation.used", "This link has expired or has already been used. Ask for a new link."));
@@ -43,18 +46,22 @@ public final class UserInvitations {
     private final GroupInvitations groupLinks;
     private final Predicate<UserId> hasRightsByName;
     private final UnusedAccounts unused;
+    private final BiPredicate<UserId, String> isResetCurrent;
     private final InstantSource clock;
 
     /// @param hasRightsByName tests whether the settings grant permissions to a user name. A new user who chose
     ///     that name would inherit those permissions
+    /// @param isResetCurrent checks the stamp of an invitation from [#createForReset]
     public UserInvitations(
             Signer signer,
             UserService users,
             GroupInvitations groupLinks,
             Predicate<UserId> hasRightsByName,
             UnusedAccounts unused,
+            BiPredicate<UserId, String> isResetCurrent,
             InstantSource clock) {
         this.unused = unused;
+        this.isResetCurrent = isResetCurrent;
         this.signer = signer;
         this.users = users;
         this.groupLinks = groupLinks;
@@ -88,6 +95,16 @@ public final class UserInvitations {
     /// Creates an invitation for a user who was just added or has forgotten the password.
     public Invitation createForUser(RegisteredUser user, Duration lifetime) {
         return sign(USER_TYPE + " " + user.user() + " " + accountStamp(user), lifetime, clock.millis());
+    }
+
+    /// Creates the invitation that a student gets by email at a lecturer's request. The stamp is part of the type,
+    /// because 0.10.0 requires five fields and treats an unknown type as a personal invitation.
+    /// @param stamp changes when the address may no longer get reset links
+    Invitation createForReset(RegisteredUser user, String stamp) {
+        return sign(
+                RESET_TYPE_PREFIX + stamp + " " + user.user() + " " + accountStamp(user),
+                RESET_LIFETIME,
+                clock.millis());
     }
 
     /// Creates an invitation that a lecturer may see. It is valid only while the account is unused and has the same
@@ -195,7 +212,9 @@ public final class UserInvitations {
                 .orElseGet(Status.Invalid::new);
     }
 
-    private static boolean matches(String[] fields, RegisteredUser user) {
+    private boolean matches(String[] fields, RegisteredUser user) {
+        if (fields[0].startsWith(RESET_TYPE_PREFIX)
+                && !isResetCurrent.test(user.user(), fields[0].substring(RESET_TYPE_PREFIX.length()))) return false;
         return fields[0].equals(STUDENT_TYPE)
                 ? user.isInvited() && LocalUnusedAccounts.stamp(user).equals(fields[2])
                 : accountStamp(user).equals(fields[2]);

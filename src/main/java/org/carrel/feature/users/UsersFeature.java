@@ -70,6 +70,7 @@ public final class UsersFeature implements Feature {
                     auth.groupInvitations(),
                     hasRights,
                     new ClusterUnusedAccounts(running.cluster().views, running.cluster().nodes),
+                    resets::isCurrent,
                     node.time);
             UserAdministration users = new UserAdministration(
                     core.administration,

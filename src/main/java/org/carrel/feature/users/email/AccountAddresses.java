@@ -48,16 +48,19 @@ public record AccountAddresses(
         return mayReset(user) && !hasDeclined ? parse(registry.emailOf(registry.idOf(user))) : Optional.empty();
     }
 
-    /// Returns the user's address if it was set with a password, even with an earlier one.
-    Optional<MailAddress> approved(UserId user) {
-        AccountId account = registry.idOf(user);
-        return parse(store.addressOf(account))
-                .filter(it -> it.value().equals(store.approvalOf(account).address()));
+    /// Returns the approved address if another address was set later without the password.
+    Optional<MailAddress> replaced(UserId user) {
+        return approved(user).filter(it -> !of(user).equals(Optional.of(it)));
+    }
+
+    /// Returns the last address that was set with a password, even with an earlier one.
+    private Optional<MailAddress> approved(UserId user) {
+        return parse(store.approvalOf(registry.idOf(user)).address());
     }
 
     /// Returns the users whom a typed user name or address may mean.
     Stream<UserId> candidatesFor(String typed) {
-        Stream<UserId> confirmed = store.accountsWith(typed)
+        Stream<UserId> confirmed = store.accountsThatApproved(typed)
                 .filter(it -> !registry.isRemoved(it))
                 .flatMap(it -> registry.nameOf(it).stream());
         Stream<UserId> others = Stream.of(UserId.ofTyped(typed), registry.nameByListedAddress(typed))

@@ -16,24 +16,10 @@ import org.carrel.domain.user.UserId;
 /// @param portal comes from the settings, because a request's `Host` header could send the user to another server
 public record AccountMail(Optional<MailQueue> queue, URI portal, Signer signer, InstantSource time) {
     private static final Duration CONFIRMATION_LIFETIME = Duration.ofDays(1);
+    private static final Duration RESET_LIFETIME = Duration.ofHours(1);
 
-    enum Requester {
-        ANYONE("Somebody", Duration.ofHours(1), "one hour"),
-        LECTURER("Your lecturer", Duration.ofDays(1), "one day");
-
-        private final String label;
-        private final Duration lifetime;
-        private final String lifetimeLabel;
-
-        Requester(String label, Duration lifetime, String lifetimeLabel) {
-            this.label = label;
-            this.lifetime = lifetime;
-            this.lifetimeLabel = lifetimeLabel;
-        }
-    }
-
-    Mail confirmation(UserId user, MailAddress to, String purpose) {
-        URI link = portal.resolve("/account?confirm=" + sign(purpose, to.value(), CONFIRMATION_LIFETIME));
+    Mail confirmation(UserId user, MailAddress to, String page, String purpose) {
+        URI link = portal.resolve(page + "?confirm=" + sign(purpose, to.value(), CONFIRMATION_LIFETIME));
         return new Mail(
                 to, "Confirm your address on " + portal.getAuthority(), """
                 The user %s wants to receive emails at this address.
@@ -43,9 +29,16 @@ public record AccountMail(Optional<MailQueue> queue, URI portal, Signer signer, 
                 """.formatted(user.externalName(), link));
     }
 
-    Mail reset(UserId user, MailAddress to, String stamp, Requester by) {
-        String code = sign(PasswordResets.PURPOSE, user + " " + stamp, by.lifetime);
-        URI link = portal.resolve(ResetPages.RESET + "?code=" + code);
+    Mail reset(UserId user, MailAddress to, String stamp) {
+        String code = sign(PasswordResets.PURPOSE, user + " " + stamp, RESET_LIFETIME);
+        return passwordLink(user, to, "Somebody", "one hour", portal.resolve(ResetPages.RESET + "?code=" + code));
+    }
+
+    Mail resetByLecturer(UserId user, MailAddress to, URI link) {
+        return passwordLink(user, to, "Your lecturer", "one day", link);
+    }
+
+    private Mail passwordLink(UserId user, MailAddress to, String requester, String lifetime, URI link) {
         return new Mail(to, "Choose a new password on " + portal.getAuthority(), """
                 Hello,
 
@@ -57,7 +50,7 @@ public record AccountMail(Optional<MailQueue> queue, URI portal, Signer signer, 
 
                 Do not share this link with anyone. To keep your password, ignore this email.
                 """.formatted(
-                        by.label, user.externalName(), by.lifetimeLabel, link));
+                        requester, user.externalName(), lifetime, link));
     }
 
     private String sign(String purpose, String text, Duration lifetime) {

@@ -21,13 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Provides the REST endpoints for a user's own email address. The endpoints at `/report-address` are from 0.10.0 and
-/// need no password, so an address that they set gets no reset links.
+/// need no password, so they change only where notifications go, and never where reset links go.
 public record AddressResources(AccountAddresses addresses, AccountMail mail, Audit audit) {
     private static final String EMAIL = ApiProtocol.ROOT + "/me/email";
     private static final String REPORT_ADDRESS = ApiProtocol.ROOT + "/report-address";
     private static final String CANNOT_SEND = "the server cannot send email, or you have just requested a link";
     private static final String NOT_SENT = "the mail server did not accept the email";
-    private static final String NEEDS_PASSWORD = "your current address was set with your password";
     private static final Logger LOG = LoggerFactory.getLogger(AddressResources.class);
 
     /// @param address where notifications go
@@ -35,13 +34,15 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
     /// @param canSend whether the server can send email
     /// @param canReset whether this kind of account can get reset links
     /// @param resetAddress where reset links go; absent until an address is confirmed with the current password
+    /// @param replacedAddress the address that was set with a password, if `address` has replaced it without one
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record EmailInfo(
             @Nullable String address,
             boolean confirmed,
             boolean canSend,
             boolean canReset,
-            @Nullable String resetAddress) {}
+            @Nullable String resetAddress,
+            @Nullable String replacedAddress) {}
 
     record AddressRequest(@Nullable String address) {}
 
@@ -57,7 +58,7 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
                         .requires(AccessRule.USE)
                         .requestBody(AddressRequest.class)
                         .answersNoContent("the link was sent")
-                        .fails(409, CANNOT_SEND + ", or " + NEEDS_PASSWORD)
+                        .fails(409, CANNOT_SEND)
                         .fails(503, NOT_SENT)
                         .handledBy(this::requestWithoutPassword),
                 confirmRoute(REPORT_ADDRESS, "confirmReportAddress"),
@@ -89,7 +90,6 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
                 .requires(AccessRule.USE)
                 .requestBody(AddressConfirmation.class)
                 .answers(200, EmailInfo.class, "the new address")
-                .fails(409, "the link was requested without your password, but " + NEEDS_PASSWORD)
                 .handledBy(this::confirm);
     }
 
@@ -104,7 +104,8 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
                                 || !addresses.store().addressOf(accountOf(call)).isEmpty(),
                         mail.queue().isPresent(),
                         addresses.mayReset(user),
-                        reset.orElse(null)));
+                        reset.orElse(null),
+                        addresses.replaced(user).map(MailAddress::value).orElse(null)));
     }
 
     private Answer set(ApiCall call) throws IOException {
@@ -114,7 +115,7 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
         MailAddress address = requestedAddress(call);
         if (addresses.of(user).equals(Optional.of(address))) approve(call, address.value(), stamp);
         else {
-            sendLink(call, address, purposeWithPassword(call, stamp));
+            sendLink(call, address, "/account", purposeWithPassword(call, stamp));
             note(call, Audit.EventType.USER_CHANGED, "address-requested");
         }
         return show(call);
@@ -122,8 +123,8 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
 
     private Answer requestWithoutPassword(ApiCall call) throws IOException {
         MailAddress address = requestedAddress(call);
-        requireNoApprovedAddress(call);
-        sendLink(call, address, purposeWithoutPassword(call));
+        // Gateways with 0.10.0 accept the code only on this page.
+        sendLink(call, address, "/reports", purposeWithoutPassword(call));
         note(call, Audit.EventType.SUBSCRIPTION, "address-requested");
         return Answer.empty(204);
     }
@@ -145,7 +146,6 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
                         Message.of(
                                 "email.link-expired",
                                 "this link was already used, has expired or belongs to another user")));
-        requireNoApprovedAddress(call);
         addresses.store().set(accountOf(call), address);
         note(call, Audit.EventType.SUBSCRIPTION, "address-confirmed");
     }
@@ -163,7 +163,7 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
         return Answer.empty(204);
     }
 
-    private void sendLink(ApiCall call, MailAddress to, String purpose) throws IOException {
+    private void sendLink(ApiCall call, MailAddress to, String page, String purpose) throws IOException {
         UserId user = call.caller().person();
         Mailer mailer = mail.queue()
                 .orElseThrow(() -> call.refuse(
@@ -175,7 +175,7 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
                             "email.too-soon",
                             "you can request only one confirmation email in five minutes; try again later"));
         try {
-            mailer.send(mail.confirmation(user, to, purpose));
+            mailer.send(mail.confirmation(user, to, page, purpose));
         } catch (IOException failed) {
             LOG.warn("could not send a confirmation email user={} cause=\"{}\"", user, failed.getMessage());
             addresses.store().allowRetry(accountOf(call));
@@ -194,16 +194,7 @@ public record AddressResources(AccountAddresses addresses, AccountMail mail, Aud
         return new MailAddress(address);
     }
 
-    private void requireNoApprovedAddress(ApiCall call) {
-        if (addresses.approved(call.caller().person()).isPresent())
-            throw call.refuse(
-                    409,
-                    Message.of(
-                            "email.needs-password",
-                            "changing this address requires your password; change it on your account page"));
-    }
-
-    /// Such a link ends when the password or the address changes.
+    /// Such a link ends when the password or the approval changes.
     private String purposeWithPassword(ApiCall call, String stamp) {
         AccountId account = accountOf(call);
         return "email address " + account.value() + " " + stamp + " "

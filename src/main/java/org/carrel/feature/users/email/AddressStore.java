@@ -79,15 +79,14 @@ public final class AddressStore {
         return recovery(account).approval().value();
     }
 
-    /// Returns a value that changes whenever the address or its approval changes.
+    /// Returns a value that changes whenever the user approves or removes an address.
     String revisionOf(AccountId account) {
-        return chosen(account).address().revision() + " "
-                + recovery(account).approval().revision();
+        return String.valueOf(recovery(account).approval().revision());
     }
 
-    Stream<AccountId> accountsWith(String address) {
-        return chosen.all().entrySet().stream()
-                .filter(it -> it.getValue().address().value().equalsIgnoreCase(address))
+    Stream<AccountId> accountsThatApproved(String address) {
+        return recovery.all().entrySet().stream()
+                .filter(it -> it.getValue().approval().value().address().equalsIgnoreCase(address))
                 .map(it -> new AccountId(it.getKey()));
     }
 

@@ -1,13 +1,17 @@
 package org.carrel.feature.users.email;
 
 import java.io.IOException;
+import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.carrel.auth.Account;
 import org.carrel.auth.file.PasswordHash;
 import org.carrel.auth.registry.UserService;
+import org.carrel.base.mail.Mail;
 import org.carrel.base.mail.MailQueue;
 import org.carrel.base.mail.Mailer;
 import org.carrel.domain.user.AccountId;
@@ -46,9 +50,10 @@ public final class PasswordResets {
     }
 
     /// Sends a link, and waits for the mail server.
+    /// @param link creates a link that is valid only while its stamp [is current][#isCurrent]
     /// @return false if the user has no address for links, or has just been sent a link
-    public boolean sendForLecturer(UserId user) throws IOException {
-        return send(user, AccountMail.Requester.LECTURER, mail.queue().orElseThrow());
+    public boolean sendForLecturer(UserId user, Function<String, URI> link) throws IOException {
+        return send(user, mail.queue().orElseThrow(), (to, stamp) -> mail.resetByLecturer(user, to, link.apply(stamp)));
     }
 
     /// Queues a link for each account that the typed user name or address identifies.
@@ -60,16 +65,16 @@ public final class PasswordResets {
             mail.queue()
                     .orElseThrow()
                     .submit(MailQueue.Priority.NORMAL, "topic=password-reset user=" + user, server -> {
-                        if (send(user, AccountMail.Requester.ANYONE, server)) onSent.accept(user);
+                        if (send(user, server, (to, stamp) -> mail.reset(user, to, stamp))) onSent.accept(user);
                     });
     }
 
-    private boolean send(UserId user, AccountMail.Requester by, Mailer mailer) throws IOException {
+    private boolean send(UserId user, Mailer mailer, BiFunction<MailAddress, String, Mail> compose) throws IOException {
         AccountId account = addresses.registry().idOf(user);
         Optional<String> stamp = stampOf(user);
         Optional<MailAddress> to = addresses.forReset(user);
         if (stamp.isEmpty() || to.isEmpty() || addresses.store().hasRecentLink(account)) return false;
-        mailer.send(mail.reset(user, to.get(), stamp.get(), by));
+        mailer.send(compose.apply(to.get(), stamp.get()));
         addresses.store().recordLinkMailed(account);
         return true;
     }
@@ -103,7 +108,7 @@ public final class PasswordResets {
         return !inProgress.contains(user) && isCurrent(user, stamp);
     }
 
-    private boolean isCurrent(UserId user, String stamp) {
+    public boolean isCurrent(UserId user, String stamp) {
         return stampOf(user).equals(Optional.of(stamp));
     }
 

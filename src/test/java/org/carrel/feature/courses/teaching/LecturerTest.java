@@ -213,7 +213,30 @@ class LecturerTest {
         assertThat(api.registered.email.sent)
                 .singleElement()
                 .asString()
-                .contains("to=s1@uni.example", "https://portal.example/reset-password");
+                .contains("to=s1@uni.example", "https://portal.example/invitation");
+    }
+
+    @Test
+    void an_emailed_link_needs_no_other_gateway_and_works_once() throws Exception {
+        String code = emailedCode();
+        api.registered.email.otherGateways = (_, _) -> false;
+        UserInvitations links = api.registered.users.invitations();
+        assertThat(links.accept(code, "", "a desk by the window")).isInstanceOf(UserInvitations.Outcome.Accepted.class);
+        assertThat(links.find(code)).isEqualTo(new UserInvitations.Status.Invalid());
+    }
+
+    @Test
+    void an_emailed_link_ends_when_the_student_may_no_longer_get_one() throws Exception {
+        String code = emailedCode();
+        users.addToGroup(S1, "admin");
+        assertThat(api.registered.users.invitations().find(code)).isEqualTo(new UserInvitations.Status.Invalid());
+    }
+
+    private String emailedCode() throws Exception {
+        fixture.join(course, "s1", CourseRole.STUDENT);
+        status("s1", "POST", "/membership/address");
+        assertThat(passwordLink().status()).isEqualTo(200);
+        return api.registered.email.lastCode();
     }
 
     @Test

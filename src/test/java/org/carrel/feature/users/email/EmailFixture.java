@@ -29,7 +29,7 @@ public final class EmailFixture {
     public CourseConfirmations courses = (_, _) -> false;
 
     final AccountMail mail;
-    ResetCheck otherGateways = (_, _) -> true;
+    public ResetCheck otherGateways = (_, _) -> true;
     volatile boolean refusesMail;
 
     public EmailFixture(
@@ -56,7 +56,7 @@ public final class EmailFixture {
         return new AddressResources(resets.addresses(), mail, audit).routes();
     }
 
-    String lastCode() {
+    public String lastCode() {
         return sent.getLast().text().replaceFirst("(?s).*\\?(code|confirm)=(\\S+).*", "$2");
     }
 

@@ -159,9 +159,9 @@ class PasswordResetTest {
     @Test
     void an_account_gets_one_link_in_five_minutes() throws Exception {
         link();
-        assertThat(email.resets.sendForLecturer(CYD)).isFalse();
+        assertThat(email.resets.sendForLecturer(CYD, _ -> email.mail.portal())).isFalse();
         portal.clock.advance(AddressStore.MAIL_INTERVAL);
-        assertThat(email.resets.sendForLecturer(CYD)).isTrue();
+        assertThat(email.resets.sendForLecturer(CYD, _ -> email.mail.portal())).isTrue();
     }
 
     @Test
@@ -188,16 +188,14 @@ class PasswordResetTest {
     }
 
     @Test
-    void an_address_that_was_set_with_the_password_cannot_be_changed_without_it() throws Exception {
-        post("cyd", "/report-address", "address", HOME);
-        post("cyd", "/me/email", "address", LISTED);
-        portal.clock.advance(AddressStore.MAIL_INTERVAL);
-        assertThat(confirm("cyd")).isEqualTo(409);
-        assertThat(post("cyd", "/report-address", "address", HOME)).isEqualTo(409);
-        addresses.store().set(addresses.registry().idOf(CYD), HOME);
-        assertThat(addresses.forReset(CYD))
-                .as("after a change on a gateway with 0.10.0")
-                .isEmpty();
+    void an_address_that_is_set_without_the_password_neither_gets_nor_ends_reset_links() throws Exception {
+        String code = link();
+        setAddress("cyd", "/report-address", HOME);
+        assertThat(email.sent.getLast().text()).contains("/reports?confirm=");
+        assertThat(addresses.of(CYD)).contains(new MailAddress(HOME));
+        assertThat(addresses.forReset(CYD)).contains(new MailAddress(LISTED));
+        assertThat(addresses.replaced(CYD)).contains(new MailAddress(LISTED));
+        assertThat(reset(code)).isEqualTo(303);
     }
 
     @Test

@@ -108,7 +108,13 @@ final class StateSimulationNode {
                 clock,
                 Audit.NONE);
         invitations = new UserInvitations(
-                auth.signer(), users, auth.groupInvitations(), _ -> false, _ -> Optional.empty(), clock);
+                auth.signer(),
+                users,
+                auth.groupInvitations(),
+                _ -> false,
+                _ -> Optional.empty(),
+                (_, _) -> false,
+                clock);
         apps = new PublishedAppAccess(store, registry);
         courses = new CourseStore(store.map(CourseStore.TYPE));
         homes = new HomeAccess(name, store, registry, homeDisk, clock);
