@@ -103,18 +103,23 @@ final class KubernetesEngine implements Engine {
     }
 
     @Override
+    public Optional<WorkloadStatus> jobStatus(SessionId id) {
+        return pods.find(id).flatMap(TrackedPod::jobStatus);
+    }
+
+    @Override
     public Optional<Instant> timeLimit(SessionId id) {
         return pods.find(id).flatMap(TrackedPod::timeLimit);
     }
 
     @Override
     public List<String> output(SessionId id, int lines) {
-        return pods.find(id).map(pod -> pod.output(lines).lastLines(lines)).orElse(List.of());
+        return pods.find(id).map(pod -> pod.output(lines)).orElse(List.of());
     }
 
     @Override
     public List<String> jobOutput(SessionId id, int lines) {
-        return pods.find(id).map(pod -> pod.output(lines).lastAppLines(lines)).orElse(List.of());
+        return pods.find(id).map(pod -> pod.jobOutput(lines)).orElse(List.of());
     }
 
     @Override

@@ -31,15 +31,19 @@ final class PodOutput {
         this.pod = pod;
     }
 
-    void refresh(int lines) throws InterruptedException {
+    /// @return false if the app's log could not be read, but may still exist
+    boolean refresh(int lines) throws InterruptedException {
+        boolean isRead = false;
         try {
             long read = startedReads.incrementAndGet();
             keep(read, readLog(PodNames.APP_CONTAINER, Math.max(lines, SAVED_LINES), List.of()));
+            isRead = true;
             sidecar = readLog(PodNames.INSIDE_CONTAINER, SIDECAR_LINES, sidecar);
         } catch (IOException e) {
             log.debug("could not read the log of a pod pod={} cause={}", pod, e.getMessage());
         }
         refreshEvents();
+        return isRead;
     }
 
     /// A slow read must not replace a later one, which may have the last lines of a job.
@@ -86,8 +90,10 @@ final class PodOutput {
             List<String> read = api.log(pod, container, lines);
             // The kubelet sends this text with status 200 after it has removed the container.
             return read.isEmpty() || read.getFirst().startsWith("unable to retrieve container logs") ? previous : read;
-        } catch (KubernetesRefusal notStartedOrDeleted) {
-            return previous;
+        } catch (KubernetesRefusal refusal) {
+            // The container has not started, or the pod was deleted.
+            if (refusal.hasReason("BadRequest") || refusal.hasReason("NotFound")) return previous;
+            throw refusal;
         }
     }
 

@@ -3,6 +3,7 @@ package org.carrel.feature.kubernetes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,8 @@ final class TrackedPod {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
     /// An API server that has just restarted refuses requests until it has loaded the Roles.
     private static final int MAX_REFUSALS = 3;
+    /// The attempts span about five minutes. The log of a pod on a failed machine never becomes readable.
+    private static final int MAX_LOG_RETRIES = 27;
 
     private final NamespaceApi api;
     private final String name;
@@ -39,6 +42,7 @@ final class TrackedPod {
     private final AtomicReference<@Nullable PodState> state = new AtomicReference<>();
     private volatile boolean needsLookup;
     private volatile boolean isOutputSaved;
+    private volatile boolean isOutputFinal;
     private final Loop loop = Loop.of("kubernetes-pod", RETRY_DELAY, this::follow);
     private Optional<PodCreation> unfinished = Optional.empty();
     private int polls;
@@ -71,7 +75,15 @@ final class TrackedPod {
 
     /// An end is reported only after the output is saved, because Carrel then deletes the pod.
     Optional<WorkloadStatus> status() {
-        if (isOutputSaved) return Optional.ofNullable(end.get());
+        return isOutputSaved ? Optional.ofNullable(end.get()) : statusBeforeEnd();
+    }
+
+    /// A job's log is part of its result, so its end also waits while a failed read is repeated.
+    Optional<WorkloadStatus> jobStatus() {
+        return isOutputFinal ? status() : statusBeforeEnd();
+    }
+
+    private Optional<WorkloadStatus> statusBeforeEnd() {
         return Optional.ofNullable(state.get())
                 .map(pod -> pod.isRunning()
                         ? new WorkloadStatus.Alive()
@@ -82,9 +94,16 @@ final class TrackedPod {
         return Optional.ofNullable(state.get()).flatMap(PodState::timeLimit);
     }
 
-    PodOutput output(int lines) {
+    List<String> output(int lines) {
         if (!isOutputSaved) Threads.runUntilInterrupted(() -> output.refresh(lines));
-        return output;
+        return output.lastLines(lines);
+    }
+
+    List<String> jobOutput(int lines) {
+        // After the end, this read may replace the final one, so it must be as long.
+        if (!isOutputFinal)
+            Threads.runUntilInterrupted(() -> output.refresh(end.get() == null ? lines : PodOutput.FINAL_LINES));
+        return output.lastAppLines(lines);
     }
 
     void stop() {
@@ -110,8 +129,14 @@ final class TrackedPod {
         unfinished = Optional.empty();
         if (needsLookup) lookUp();
         if (end.get() == null) return Trigger.event(this::awaitChange);
-        output.refresh(PodOutput.FINAL_LINES);
+        boolean isRead = output.refresh(PodOutput.FINAL_LINES);
         isOutputSaved = true;
+        for (int attempt = 0; !isRead && attempt < MAX_LOG_RETRIES; attempt++) {
+            Thread.sleep(intervals.backoff(attempt));
+            isRead = output.refresh(PodOutput.FINAL_LINES);
+        }
+        if (!isRead) log.warn("could not read the last lines of a pod's log pod={}", name);
+        isOutputFinal = true;
         return Trigger.END;
     }
 

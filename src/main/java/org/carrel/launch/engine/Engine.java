@@ -56,6 +56,11 @@ public interface Engine extends AlertSource, AutoCloseable {
         return List.of();
     }
 
+    /// Works like `status` for a user's job. The engine may report the end later, so that the job's log is complete.
+    default Optional<Launcher.WorkloadStatus> jobStatus(SessionId id) {
+        return status(id);
+    }
+
     /// Works like `output` for a user's job. Scripts read a job's log, so it must have no changing status lines.
     default List<String> jobOutput(SessionId id, int lines) {
         return output(id, lines);

@@ -86,7 +86,8 @@ final class EngineSession {
     WorkloadStatus status() {
         if (record.hasEnded()) return record.end();
         Instant now = context.time.instant();
-        WorkloadStatus status = rules.decide(record, context.engine.status(id), now);
+        WorkloadStatus status =
+                rules.decide(record, record.isJob() ? context.engine.jobStatus(id) : context.engine.status(id), now);
         if (EngineStatusRules.isEnd(status)) {
             end(status);
             return record.end();

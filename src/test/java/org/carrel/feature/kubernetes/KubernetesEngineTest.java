@@ -171,6 +171,23 @@ class KubernetesEngineTest {
         assertThat(sessions.output(id)).containsExactly("Kubernetes: Node is not ready", "started");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {429, 503})
+    void only_the_end_of_a_job_waits_for_a_log_that_cannot_be_read(int code) throws Exception {
+        sessions.intervals = new PollIntervals(Duration.ofMillis(100), Duration.ofHours(1));
+        SessionId id = run(sessions.submit("", SLEEP));
+        KubernetesEngine engine = sessions.engine();
+        server.override("GET pods/" + PodNames.of(id) + "/log", Response.failure(code, "", "try again"));
+        server.setState(id, "drained");
+        sessions.awaitEnd(id);
+        assertThat(engine.jobStatus(id)).contains(new WorkloadStatus.Alive());
+
+        server.clearOverrides();
+        Await.until("the job has ended", () -> engine.jobStatus(id).equals(engine.status(id)));
+        server.deletePod(id);
+        assertThat(engine.jobOutput(id, 10)).containsExactly("started");
+    }
+
     @Test
     void events_explain_why_a_scheduled_pod_waits() throws Exception {
         SessionId id = sessions.submit("", SLEEP);
