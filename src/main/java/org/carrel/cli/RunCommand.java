@@ -5,12 +5,14 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
 import org.carrel.api.ApiClient;
 import org.carrel.api.ApiException;
@@ -47,6 +49,10 @@ final class RunCommand extends ApiCommand {
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
     private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(30);
     private static final int TICKET_BYTES = 16;
+    /// Ten minutes after a job has ended, its node may leave the cluster, and no other node knows the ticket.
+    private static final Duration TICKET_TIMEOUT = Duration.ofMinutes(5);
+    /// These responses do not rule out that the job has already started.
+    private static final Set<String> UNCERTAIN = Set.of("urn:carrel:looking", "urn:carrel:holder-silent");
 
     @Parameters(index = "0", paramLabel = "APP", description = "Name of an editor, as shown by `carrel apps`.")
     String app = "";
@@ -116,12 +122,20 @@ final class RunCommand extends ApiCommand {
     /// A request whose response is lost can be repeated, because one ticket starts at most one job.
     private SessionInfo submit(ApiClient client) throws IOException, CommandException, InterruptedException {
         String ticket = RandomBytes.hex(TICKET_BYTES);
+        Instant deadline = now().plus(TICKET_TIMEOUT);
         for (boolean isFirst = true; ; isFirst = false) {
+            Instant sentAt = now();
+            if (sentAt.isAfter(deadline))
+                throw new CommandException(
+                        ExitCode.UNAVAILABLE,
+                        "Could not find out whether the job has started. Before you run it again, check the Jobs page.");
             try {
                 return client.post(ApiProtocol.JOBS, request(ticket, isFirst), SessionInfo.class);
             } catch (ApiException refusal) {
                 if (refusal.problem().map(Problem::ticket).isPresent()) {
                     outage = Duration.ZERO;
+                    if (!UNCERTAIN.contains(refusal.problem().orElseThrow().type()))
+                        deadline = sentAt.plus(TICKET_TIMEOUT);
                     printProgress("Waiting: " + CommandErrorMessages.serverMessage(refusal) + ".");
                 } else if (refusal.problem().isPresent() && outage.isZero()) throw refusal;
                 else tolerate(refusal);

@@ -9,6 +9,8 @@ import { field } from "./form.js";
 import { duration, t } from "./words.js";
 
 const MAX_HOURS = 168;
+// Later, the only node that knows the ticket may have left the cluster.
+const TICKET_TIMEOUT_MS = 5 * 60_000;
 
 /**
  * @param {string} directory
@@ -37,6 +39,7 @@ export function askToRun(directory, name, { kind, command, output }, editors) {
   // One ticket starts at most one job, so the user can safely press the button again after a lost response.
   const ticket = crypto.getRandomValues(new Uint32Array(4)).join("-");
   let first = true;
+  let deadline = Infinity;
   /** @type {ReturnType<typeof choicesOf> | undefined} */
   let choices;
   showChoices();
@@ -53,6 +56,11 @@ export function askToRun(directory, name, { kind, command, output }, editors) {
     event.preventDefault();
     if (submit.ariaDisabled) return;
     submit.ariaDisabled = "true";
+    const sentAt = Date.now();
+    if (sentAt > deadline) {
+      problem.textContent = t("files.job.uncertain");
+      return;
+    }
     problem.textContent = "";
     const timeLimitSeconds = hours.value ? Math.round(hours.value * 3600) : undefined;
     try {
@@ -61,8 +69,14 @@ export function askToRun(directory, name, { kind, command, output }, editors) {
       box.close();
       showSubmitted(job);
     } catch (error) {
-      problem.textContent = /** @type {Error} */ (error).message;
+      const { message, status = 0 } = /** @type {Error & { status?: number }} */ (error);
+      problem.textContent = message;
       first = false;
+      if (status < 400 || status >= 500) {
+        // The job may have started, and the ticket finds it only with the same editor.
+        editor.disabled = true;
+        deadline = Math.min(deadline, sentAt + TICKET_TIMEOUT_MS);
+      }
     }
     submit.ariaDisabled = null;
   }

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RunCommandTest {
     private static final String LOST = "no response";
     private static final String RUNNING = "{\"id\": \"j\", \"state\": \"ready\", \"job\": {\"timeLimitSeconds\": 60}}";
+    private static final String WAITING =
+            "{\"type\": \"urn:carrel:in-line\", \"title\": \"busy\", \"status\": 503, \"ticket\": \"t\"}";
     private static final String STOPPED = RUNNING.replace("ready", "ended\", \"reason\": \"stopped by root");
 
     private final Queue<String> responses = new ConcurrentLinkedQueue<>();
@@ -36,7 +39,9 @@ class RunCommandTest {
                 requests.add(Json.readTree(exchange.getRequestBody().readAllBytes()));
             String response = responses.remove();
             if (response.equals(LOST)) throw new IOException(LOST);
-            exchange.sendResponseHeaders(200, 0);
+            boolean isWaiting = response.contains("ticket");
+            if (isWaiting) exchange.getResponseHeaders().add("Content-Type", "application/problem+json");
+            exchange.sendResponseHeaders(isWaiting ? 503 : 200, 0);
             exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
@@ -59,6 +64,22 @@ class RunCommandTest {
         assertThat(requests.getLast().path("command"))
                 .map(JsonNode::asText)
                 .containsExactly("curl", "@pom.xml", "--help", "--", "${HOME}");
+    }
+
+    @Test
+    void stops_repeating_a_ticket_before_the_cluster_can_forget_it() throws Exception {
+        responses.addAll(List.of(LOST, WAITING.replace("in-line", "holder-silent"), RUNNING));
+        assertThat(run("--queue lab -- fit")
+                        .assertExit(ExitCode.UNAVAILABLE.code())
+                        .errors())
+                .contains("whether the job has started");
+        assertThat(requests).hasSize(2);
+    }
+
+    @Test
+    void a_ticket_does_not_expire_in_the_queue() throws Exception {
+        responses.addAll(List.of(WAITING, WAITING, RUNNING));
+        run("--queue lab -- fit").assertExit(0);
     }
 
     @Test
@@ -87,8 +108,12 @@ class RunCommandTest {
         assertThat(requests).isEmpty();
     }
 
+    /// Each submission takes three minutes on the command's clock.
     private ClientCommand run(String arguments) {
         return new ClientCommand(
-                "http://127.0.0.1:" + server.getAddress().getPort(), "token", ("run " + arguments).split(" "));
+                () -> Instant.EPOCH.plusSeconds(180L * requests.size()),
+                "http://127.0.0.1:" + server.getAddress().getPort(),
+                "token",
+                ("run " + arguments).split(" "));
     }
 }

@@ -25,13 +25,17 @@ public final class ClientCommand implements AutoCloseable {
     private final FutureTask<Integer> result;
 
     public ClientCommand(String url, String token, String... arguments) {
+        this(InstantSource.system(), url, token, arguments);
+    }
+
+    public ClientCommand(InstantSource clock, String url, String token, String... arguments) {
         var environment = new CommandEnvironment(
                 new PrintStream(output, true, StandardCharsets.UTF_8),
                 new PrintStream(errors, true, StandardCharsets.UTF_8),
                 Map.of("CARREL_URL", url, "CARREL_TOKEN", token),
                 Path.of("/nonexistent"),
                 false,
-                InstantSource.system(),
+                clock,
                 List::of,
                 _ -> Optional.empty(),
                 _ -> Optional.empty());
