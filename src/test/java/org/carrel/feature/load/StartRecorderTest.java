@@ -9,6 +9,7 @@ import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.text.Message;
 import org.carrel.domain.user.UserId;
@@ -56,6 +57,16 @@ class StartRecorderTest {
     void a_canceled_start_is_not_a_failure() throws Exception {
         agent.end(start("ada").id(), new End.Failed(Message.plain("no such package"), List.of()));
         agent.end(start("ben").id(), new End.Stopped("ben"));
+        assertThat(recorded(Metric.FAILED_START).count()).isEqualTo(1);
+    }
+
+    @Test
+    void a_job_that_exits_at_once_has_not_failed_to_start() throws Exception {
+        SessionId id = agent.startJob("ada");
+        Session job = agent.current().session(id).orElseThrow();
+        recorder.follow(job, Duration.ZERO);
+        agent.end(job.id(), new End.Exited(3, List.of()));
+        agent.end(start("ben").id(), new End.Exited(3, List.of()));
         assertThat(recorded(Metric.FAILED_START).count()).isEqualTo(1);
     }
 

@@ -14,10 +14,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.carrel.base.http.RequestId;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.quota.Prices;
+import org.carrel.domain.session.End;
+import org.carrel.domain.session.SessionId;
 import org.carrel.domain.session.SessionKey;
 import org.carrel.domain.session.SessionObservation;
 import org.carrel.domain.user.Owner;
 import org.carrel.domain.user.UserId;
+import org.carrel.feature.usage.api.UsageCategory;
 import org.carrel.feature.usage.api.UsageLine;
 import org.carrel.feature.usage.api.UsageQuery;
 import org.carrel.feature.usage.model.SessionPeriods;
@@ -57,6 +60,28 @@ class SessionLedgerTest {
                             Optional.empty())))
                     .extracting(UsageLine::name)
                     .containsExactlyInAnyOrder("ada", "cleo");
+        }
+    }
+
+    @Test
+    void a_job_is_charged_to_its_owner_until_it_exits() throws Exception {
+        FakeAgent agent = FakeAgent.withApps();
+        SessionId job = agent.startJob("ada");
+        Instant start = FakeAgent.NOW;
+        Instant exit = start.plusSeconds(600);
+        Instant now = start.plusSeconds(3600);
+        agent.ready(job);
+        agent.setTime(exit);
+        agent.end(job, new End.Exited(0, List.of()));
+        var observation = new SessionObservation(Optional.of(start), Optional.of(start), exit, 0, 0, "process");
+        try (LocalLedger store = new LocalLedger(LedgerStore.file(directory), Duration.ofDays(400), false, () -> now)) {
+            SessionLedger ledger = new SessionLedger(
+                    store, _ -> observation, new SessionPeriods(Prices.NONE, _ -> Set.of()), start, () -> now);
+            ledger.update(agent.current());
+            List<UsageLine> lines = ledger.tally(new UsageQuery(
+                    UsageQuery.GroupBy.USER, List.of(start, now), false, Optional.empty(), Optional.empty()));
+            assertThat(lines).extracting(UsageLine::name).containsExactly("ada");
+            assertThat(lines.getFirst().sums().time(UsageCategory.USED)).hasMinutes(10);
         }
     }
 

@@ -94,6 +94,20 @@ class MetricsTest {
     }
 
     @Test
+    void a_job_that_exits_at_once_counts_as_started_and_ended() throws Exception {
+        SessionId job = agent.startJob("ada");
+        try (SessionMetricsRecorder recorder =
+                new SessionMetricsRecorder(agent, metrics, InstantSource.fixed(FakeAgent.NOW))) {
+            Await.until("the job is tracked", () -> recorder.sessions() == 1);
+            agent.end(job, new End.Exited(3, List.of()));
+            awaitMetric("carrel_session_ends_total{app=\"faithful\",reason=\"exited\"} 1.0");
+        }
+        assertThat(scraped())
+                .contains("carrel_session_start_seconds_count{app=\"faithful\"} 1")
+                .doesNotContain("cause=\"exited\"} 1.0");
+    }
+
+    @Test
     void the_wait_for_an_engine_is_not_part_of_the_startup_time() throws Exception {
         SessionId id = start("ada");
         agent.waitForEngine(id, QueueStatus.of(Message.plain("All GPUs are in use.")));

@@ -59,6 +59,7 @@ class BackupScopeTest {
                 "state/ledger/ledger.of-1/ledger.db");
         write(
                 "state/agent/lock",
+                "state/agent/queued-jobs/a",
                 "state/agent/builds/1/log",
                 "state/auth/.tokens.1.new",
                 "state/boxes/a/log",
