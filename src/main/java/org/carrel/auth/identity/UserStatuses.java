@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.session.End;
 import org.carrel.domain.session.Session;
 import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.Owner;
@@ -53,6 +54,17 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
     public boolean isOwnerGone(Session session) {
         return session.owner() instanceof UserId name
                 && session.account().filter(it -> isGone(name, it)).isPresent();
+    }
+
+    /// Returns why the session must end because of its owner's account. A disabled user's editor ends when it becomes
+    /// idle, but a job is never idle.
+    public Optional<End> reasonToStop(Session session) {
+        if (isOwnerGone(session)) return Optional.of(End.Stopped.ACCOUNT_REMOVED);
+        return session.isJob()
+                        && session.owner() instanceof UserId name
+                        && of(name, session.account()) instanceof UserStatus.Disabled
+                ? Optional.of(End.Stopped.ACCOUNT_DISABLED)
+                : Optional.empty();
     }
 
     /// @return empty for owners that are not users, such as services and visitors

@@ -42,7 +42,13 @@ public record CombinedUsers(UserDirectory file, UserRegistry registry) implement
         if (registry.isDisabled(name)) return new UserStatus.Disabled();
         if (missingLine(name).isPresent()) return new UserStatus.Missing();
         // The user may be in the users file of other nodes only.
-        return isRegistered(name) ? new UserStatus.Disabled() : new UserStatus.Unknown();
+        if (!isRegistered(name)) return new UserStatus.Unknown();
+        // An active user has signed in since the first lookup.
+        return registry.user(name)
+                        .filter(it -> it.mustSignInAgain() || it.isActive())
+                        .isPresent()
+                ? new UserStatus.SignedOut()
+                : new UserStatus.Disabled();
     }
 
     public boolean isRegistered(UserId name) {

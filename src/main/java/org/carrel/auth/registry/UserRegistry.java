@@ -400,6 +400,7 @@ public final class UserRegistry implements UserDirectory, Accounts, AlertSource 
         return before == null
                 || !before.account().equals(now.account())
                 || !before.user().id().equals(user.id())
+                || before.user().mustSignInAgain() != user.mustSignInAgain()
                 || !before.user().administered().equals(user.administered());
     }
 

@@ -325,7 +325,8 @@ public final class AccessPolicy {
             case UserStatus.Unknown() ->
                 audience.hasGroups() && !audience.isUndecided()
                         || audience.includes(new Principal(user, Set.of(), Set.of()));
-            case UserStatus.Disabled(), UserStatus.Missing(), UserStatus.FormerAccount() -> false;
+            case UserStatus.Disabled(), UserStatus.SignedOut(), UserStatus.Missing(), UserStatus.FormerAccount() ->
+                false;
         };
     }
 
@@ -336,7 +337,8 @@ public final class AccessPolicy {
         return switch (users.of(user, Optional.empty())) {
             case UserStatus.Active(var groups) -> Optional.of(new Principal(user, groups, who.scopes()));
             case UserStatus.Unknown() -> Optional.of(who);
-            case UserStatus.Disabled(), UserStatus.Missing(), UserStatus.FormerAccount() -> Optional.empty();
+            case UserStatus.Disabled(), UserStatus.SignedOut(), UserStatus.Missing(), UserStatus.FormerAccount() ->
+                Optional.empty();
         };
     }
 

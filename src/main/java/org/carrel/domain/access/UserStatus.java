@@ -15,6 +15,9 @@ public sealed interface UserStatus {
 
     record Disabled() implements UserStatus {}
 
+    /// The user has no access until the next sign-in at the identity provider, usually because a token has expired.
+    record SignedOut() implements UserStatus {}
+
     /// The account was removed, or the name now belongs to a different account.
     record FormerAccount() implements UserStatus {}
 

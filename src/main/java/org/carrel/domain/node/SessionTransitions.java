@@ -108,7 +108,7 @@ final class SessionTransitions {
         if (live.isPresent() || !JobKeys.isJob(key)) return live;
         return entries.in(Group.ENDED).stream()
                 .map(Entry::session)
-                .filter(it -> it.key().equals(key))
+                .filter(it -> it.isJob() && it.key().equals(key))
                 .findFirst();
     }
 

@@ -42,6 +42,7 @@ public sealed interface End {
 
         public static final Stopped ACCOUNT_REMOVED =
                 withReason("an administrator", "the account was removed or renamed");
+        public static final Stopped ACCOUNT_DISABLED = withReason("an administrator", "the account was disabled");
 
         public Stopped {
             requirePrefix(PREFIX, message);

@@ -3,6 +3,7 @@ package org.carrel.session.agent;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.carrel.auth.identity.UserStatuses;
 import org.carrel.cluster.view.SessionChanges;
@@ -17,8 +18,8 @@ import org.carrel.domain.sharing.Participant;
 import org.carrel.domain.sharing.SharingChange;
 import org.carrel.domain.user.UserId;
 
-/// Applies changes of users and apps to this node's running sessions. When an account is removed, the monitor ends that
-/// account's sessions. When a user may have lost access, the monitor triggers a new check of the open connections.
+/// Applies changes of users and apps to this node's running sessions. It ends the sessions of removed users and
+/// the jobs of disabled users. When a user may have lost access, it triggers a new check of the open connections.
 final class AccessRightsMonitor {
     private final UserStatuses users;
     private final Views views;
@@ -55,10 +56,10 @@ final class AccessRightsMonitor {
                 ? difference.changed()
                 : view.sessions().values();
         for (Session session : affected)
-            if (session.state().isLive()
-                    && !(session.state() instanceof SessionState.Draining)
-                    && users.isOwnerGone(session))
-                eventLoop.send(new NodeEvent.Stop(session.id(), End.Stopped.ACCOUNT_REMOVED));
+            if (session.state().isLive() && !(session.state() instanceof SessionState.Draining)) {
+                Optional<End> reason = users.reasonToStop(session);
+                if (reason.isPresent()) eventLoop.send(new NodeEvent.Stop(session.id(), reason.get()));
+            }
         // Dismissing a participant can fail, so every check tries again.
         for (Session session : live.withParticipants()) dismissFormerAccounts(session);
         if (version != announcedVersion) eventLoop.rightsChanged();

@@ -225,6 +225,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 startTimes,
                 threads -> new SessionStartup(
                         agentContext,
+                        users,
                         viewPublisher,
                         appCatalog,
                         threads,

@@ -113,11 +113,9 @@ record SessionReserver(
 
     private static Optional<Message> jobProblem(
             SessionKey key, App app, Optional<KindDriver> kind, Selection selection) {
-        if (JobKeys.isJob(key) != selection.job().isPresent())
-            return Optional.of(
-                    Message.of("start.job-name", "this session name is reserved for jobs; choose another name"));
         if (selection.job().isEmpty()) return Optional.empty();
-        boolean isAllowed = key.owner() instanceof UserId
+        boolean isAllowed = JobKeys.isJob(key)
+                && key.owner() instanceof UserId
                 && kind.filter(it -> JobPlan.isAllowed(it, app.withSelection(selection)))
                         .isPresent();
         return isAllowed ? Optional.empty() : Optional.of(Job.NOT_ALLOWED);

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.carrel.auth.identity.UserStatuses;
 import org.carrel.base.file.FileTimeouts;
 import org.carrel.base.http.Header;
 import org.carrel.cluster.view.View;
@@ -106,6 +107,7 @@ final class SessionStartup {
     private static final Set<String> NOT_LISTENING_ERRORS = Set.of("Connection refused", "No such file or directory");
 
     private final AgentContext agentContext;
+    private final UserStatuses users;
     private final Views views;
     private final AppCatalog appCatalog;
     private final ExecutorService threads;
@@ -118,6 +120,7 @@ final class SessionStartup {
 
     SessionStartup(
             AgentContext agentContext,
+            UserStatuses users,
             Views views,
             AppCatalog appCatalog,
             ExecutorService threads,
@@ -130,6 +133,7 @@ final class SessionStartup {
         this.folders = folders;
         this.failpoint = failpoint;
         this.agentContext = agentContext;
+        this.users = users;
         this.views = views;
         this.appCatalog = appCatalog;
         this.threads = threads;
@@ -176,6 +180,7 @@ final class SessionStartup {
             SessionRecord record = initialRecord(session, app, endpoint, secret, signOn, plan);
             Optional<EngineWorkloads> engine = launcher.capability(EngineWorkloads.class);
             if (engine.isPresent()) record = record.launched(engine.get().handleOf(id));
+            if (session.isJob()) requireStillWanted(session);
             SessionRuntime runtime = recordIntent(session, record);
             if (engine.isPresent()) runtime.recordQueued();
             agentContext.runtimes().put(id, runtime);
@@ -235,6 +240,18 @@ final class SessionStartup {
         } catch (IOException failed) {
             throw new LaunchException(String.valueOf(failed.getMessage()), failed);
         }
+    }
+
+    /// Other sessions can be discarded after their launch, but a job may have side effects at once.
+    private void requireStillWanted(Session job) throws LaunchException, InterruptedException {
+        Optional<End> reason = users.reasonToStop(job);
+        if (reason.isPresent()) agentContext.send(new NodeEvent.Stop(job.id(), reason.get()));
+        boolean isStopped = agentContext.stopReasons().containsKey(job.id())
+                || views.current()
+                        .session(job.id())
+                        .filter(it -> !it.state().isLive())
+                        .isPresent();
+        if (reason.isPresent() || isStopped) throw new LaunchException("the job was stopped before its launch");
     }
 
     private SessionRuntime recordIntent(Session session, SessionRecord record) throws IOException {

@@ -85,7 +85,9 @@ public final class SessionHistory implements AutoCloseable {
         if (!JobKeys.isJob(key)) return Optional.empty();
         synchronized (this) {
             read();
-            return past.values().stream().filter(it -> it.key().equals(key)).findFirst();
+            return past.values().stream()
+                    .filter(it -> it.isJob() && it.key().equals(key))
+                    .findFirst();
         }
     }
 

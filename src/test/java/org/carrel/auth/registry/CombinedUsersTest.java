@@ -16,6 +16,7 @@ import org.carrel.auth.file.UsersFile;
 import org.carrel.base.file.Rewrites;
 import org.carrel.domain.access.AccessPolicy;
 import org.carrel.domain.access.UserStatus;
+import org.carrel.domain.user.RegisteredUser;
 import org.carrel.domain.user.UserId;
 import org.carrel.support.AuthNode;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +97,23 @@ class CombinedUsersTest {
         service.importFromUsersFile(ADA, HASH, GROUPS);
         rewrite(FIRST_LINE);
         assertThat(users.statusOf(ADA)).isEqualTo(new UserStatus.Active(GROUPS));
+    }
+
+    @Test
+    void a_user_who_only_has_to_sign_in_again_is_not_disabled() throws Exception {
+        UserId name = new UserId("cleo");
+        service.add(name, Optional.empty(), Set.of());
+        RegisteredUser user = users.registry().user(name).orElseThrow();
+        users.registry()
+                .replace(
+                        Optional.of(user),
+                        user.with(user.provided()
+                                .suspended(
+                                        RegisteredUser.Provided.SIGN_IN_REQUIRED + "expired",
+                                        users.registry().writer())));
+        assertThat(users.statusOf(name)).isEqualTo(new UserStatus.SignedOut());
+        service.disable(name);
+        assertThat(users.statusOf(name)).isEqualTo(new UserStatus.Disabled());
     }
 
     @Test

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.carrel.base.http.RequestId;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
 import org.carrel.domain.app.Job;
@@ -26,6 +28,7 @@ import org.carrel.domain.session.SessionState;
 import org.carrel.domain.user.UserId;
 import org.carrel.launch.Launcher.WorkloadStatus;
 import org.carrel.session.Homes;
+import org.carrel.session.StartResult;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission.Verdict;
 import org.junit.jupiter.api.AfterEach;
@@ -124,6 +127,41 @@ class AgentJobsTest {
     }
 
     @Test
+    void disabling_a_user_stops_the_job_but_not_the_editor() throws Exception {
+        try (Agent agent = bench.open()) {
+            SessionId job = AgentFixture.await(agent, start(agent), "ready").id();
+            SessionId editor = bench.startAndAwaitReady(agent, "ada", "desk").id();
+            bench.users.disable("ada");
+
+            assertThat(endOf(agent, job)).isEqualTo(End.Stopped.ACCOUNT_DISABLED);
+            assertThat(bench.machine.alive(job)).isZero();
+            assertThat(bench.machine.alive(editor)).isOne();
+        }
+    }
+
+    @Test
+    void a_job_is_not_launched_after_its_owner_was_disabled() throws Exception {
+        try (Agent agent = bench.open(step -> {
+            if (step.equals("before intent")) bench.users.disable("ada");
+        })) {
+            assertThat(endOf(agent, start(agent))).isEqualTo(End.Stopped.ACCOUNT_DISABLED);
+        }
+        assertThat(bench.machine.launchOrder).isEmpty();
+    }
+
+    @Test
+    void a_job_that_is_stopped_while_its_launch_is_prepared_never_runs() throws Exception {
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        try (Agent agent = bench.open(_ -> stopped.join())) {
+            SessionId job = start(agent);
+            agent.stop(job, new End.Stopped("ada"));
+            stopped.complete(true);
+            assertThat(endOf(agent, job)).isEqualTo(new End.Stopped("ada"));
+        }
+        assertThat(bench.machine.launchOrder).isEmpty();
+    }
+
+    @Test
     void a_queued_job_fails_if_its_app_no_longer_allows_jobs() throws Exception {
         SessionId job = queueJobAndCloseAgent();
         bench.apps.computeIfPresent(
@@ -138,9 +176,16 @@ class AgentJobsTest {
     }
 
     @Test
-    void no_editor_starts_under_the_name_of_a_job() throws Exception {
+    void an_editor_whose_name_looks_like_that_of_a_job_can_start_again() throws Exception {
         try (Agent agent = bench.open()) {
-            assertThat(reserve(agent, Selection.NONE)).isInstanceOf(NodeAnswer.Impossible.class);
+            SessionId editor = ((NodeAnswer.Granted) reserve(agent, Selection.NONE))
+                    .session()
+                    .id();
+            assertThat(AgentFixture.await(agent, editor, "ready").isJob()).isFalse();
+            agent.stop(editor, new End.Stopped("ada"));
+            endOf(agent, editor);
+
+            assertThat(agent.start(KEY, new RequestId("second-request"))).isInstanceOf(StartResult.Granted.class);
         }
     }
 
