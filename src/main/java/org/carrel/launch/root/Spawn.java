@@ -67,13 +67,13 @@ record Spawn(
         return dropTo(uid, OptionalInt.empty());
     }
 
-    static List<String> dropTo(int uid, OptionalInt supplementaryGid) {
+    /// A group folder's gid becomes the primary group. The user's sessions then cannot trace the process, which would
+    /// let them keep the gid after leaving the group. Source: ptrace(2), "Ptrace access mode checking".
+    static List<String> dropTo(int uid, OptionalInt folderGid) {
         int gid = Uids.isInCarrelRange(uid)
                 ? uid
                 : SystemAccounts.of(uid).map(Account::gid).orElse(uid);
-        return supplementaryGid.isEmpty()
-                ? dropTo(uid, gid)
-                : dropTo(uid, gid, "--groups=" + supplementaryGid.getAsInt());
+        return folderGid.isEmpty() ? dropTo(uid, gid) : dropTo(uid, folderGid.getAsInt(), "--groups=" + gid);
     }
 
     static List<String> dropTo(int uid, int gid) {

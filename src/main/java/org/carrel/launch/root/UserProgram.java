@@ -61,7 +61,7 @@ final class UserProgram implements AutoCloseable {
         return start(uid, OptionalInt.empty(), program, environment, errorLines);
     }
 
-    /// @param folderGid the gid of a group folder, which becomes the program's only supplementary group
+    /// @param folderGid the gid of a group folder, which becomes the program's primary group
     static UserProgram start(
             OptionalInt uid,
             OptionalInt folderGid,
