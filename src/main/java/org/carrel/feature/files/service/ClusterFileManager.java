@@ -111,19 +111,22 @@ public final class ClusterFileManager implements FileManager {
                     files.addTree(account, Access.RESTORE, incomplete, entries, skipped::nameDuplicate);
             return skipped.result(free.claim("", path -> files.rename(account, incomplete, path)), added);
         } catch (IOException | InterruptedException | RuntimeException failed) {
-            discard(parent.at(incomplete));
+            undo(account, incomplete, it -> files.delete(account, it));
             throw failed;
         }
     }
 
-    private void discard(Place incomplete) throws InterruptedException {
+    private interface UndoStep {
+        void applyTo(HomePath path) throws IOException, InterruptedException;
+    }
+
+    private static void undo(AccountId account, HomePath path, UndoStep step) throws InterruptedException {
         // A canceled request must still clean up.
         boolean wasInterrupted = Thread.interrupted();
         try {
-            filesAt(incomplete).delete(incomplete.account(), incomplete.path());
+            step.applyTo(path);
         } catch (IOException failed) {
-            log.warn(
-                    "could not delete an incomplete copy account={} cause={}", incomplete.account(), failed.toString());
+            log.warn("could not undo a failed file operation account={} cause={}", account, failed.toString());
         } finally {
             if (wasInterrupted) Thread.currentThread().interrupt();
         }
@@ -159,9 +162,16 @@ public final class ClusterFileManager implements FileManager {
             throw new FileFailure(Reason.WRONG_TYPE);
         FreeName free = FreeName.ofFile(path.parent(), path.name());
         HomePath restored = free.claim("restored", write);
-        HomePath kept = free.claim("before restore", target -> homes.rename(account, path, target));
-        homes.rename(account, restored, path);
-        return Optional.of(kept);
+        Optional<HomePath> kept = Optional.empty();
+        try {
+            kept = Optional.of(free.claim("before restore", target -> homes.rename(account, path, target)));
+            homes.rename(account, restored, path);
+            return kept;
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            undo(account, restored, it -> homes.delete(account, it));
+            if (kept.isPresent()) undo(account, kept.get(), it -> homes.rename(account, it, path));
+            throw failed;
+        }
     }
 
     @Override

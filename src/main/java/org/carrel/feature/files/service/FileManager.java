@@ -14,11 +14,7 @@ import org.carrel.launch.GroupFolder;
 /// The operations that only *My files* needs. None of them overwrites a file. The caller decides about access.
 public interface FileManager {
     /// A path in the account's home, or in a group folder that is used with the account's rights.
-    record Place(AccountId account, Optional<GroupFolder> folder, HomePath path) {
-        public Place at(HomePath other) {
-            return new Place(account, folder, other);
-        }
-    }
+    record Place(AccountId account, Optional<GroupFolder> folder, HomePath path) {}
 
     /// An entry that was not copied or unpacked.
     record Skipped(String name, Cause cause) {

@@ -2,6 +2,7 @@ package org.carrel.feature.files.service;
 
 import java.io.IOException;
 import java.util.regex.Pattern;
+import org.carrel.base.RandomBytes;
 import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileFailure.Reason;
 import org.carrel.feature.files.api.HomePath;
@@ -29,7 +30,9 @@ record FreeName(HomePath folder, String stem, String extension) {
     /// @return the path that was created
     HomePath claim(String note, Attempt attempt) throws IOException, InterruptedException {
         for (int number = 1; ; number++) {
-            String label = number == 1 ? note : (note + " " + number).strip();
+            // The last attempt is random, so that the names never run out.
+            String suffix = number < MAX_ATTEMPTS ? Integer.toString(number) : RandomBytes.hex(4);
+            String label = number == 1 ? note : (note + " " + suffix).strip();
             HomePath path = endingWith(label.isEmpty() ? extension : " (" + label + ")" + extension);
             try {
                 attempt.create(path);

@@ -3,28 +3,38 @@ package org.carrel.feature.files.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.zip.Zip64Mode;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.carrel.domain.machine.NodeName;
 import org.carrel.domain.user.AccountId;
+import org.carrel.feature.files.api.FileFailure;
 import org.carrel.feature.files.api.FileSource;
 import org.carrel.feature.files.api.HomePath;
 import org.carrel.feature.files.api.WriteLimits;
 import org.carrel.feature.files.service.FileManager.Created;
 import org.carrel.feature.files.service.FileManager.Place;
+import org.carrel.launch.storage.FileWorkers;
+import org.carrel.support.LoopDisk;
+import org.carrel.support.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -179,6 +189,74 @@ class FileManagerTest {
         assertThat(Files.getAttribute(file, "unix:mode")).isEqualTo(0100644);
         assertThat(home.resolve("a (before restore).R")).hasContent("first");
         assertThat(home.resolve("a (before restore 2).R")).hasContent("second");
+    }
+
+    @Test
+    void a_restore_that_fails_at_either_rename_leaves_the_file_as_it_was() throws Exception {
+        write("a.R", "saved");
+        var version = new FileSource.Snapshot(new NodeName("n1"), fixture.snapshot("ada"));
+        Path file = write("a.R", "current");
+        FileWorkers real = fixture.workers;
+        for (int failing : List.of(2, 1)) {
+            AtomicInteger changes = new AtomicInteger();
+            fixture.workers = (job, from, to) -> {
+                if (job.access() == FileWorkers.Access.CHANGE && changes.incrementAndGet() == failing)
+                    throw new IOException("the node is busy");
+                return real.runWorker(job, from, to);
+            };
+            assertThatThrownBy(() -> manager.restore(ada, new HomePath("a.R"), version))
+                    .hasMessageContaining("busy");
+            assertThat(filesIn("")).containsExactly("a.R");
+            assertThat(file).hasContent("current");
+        }
+    }
+
+    @Test
+    void free_names_do_not_run_out() throws Exception {
+        Set<HomePath> taken = new HashSet<>();
+        for (int i = 0; i < 110; i++)
+            FreeName.ofFile(HomePath.ROOT, "a.R").claim("before restore", path -> {
+                if (!taken.add(path)) throw new FileFailure(FileFailure.Reason.EXISTS);
+            });
+        assertThat(taken).hasSize(110);
+    }
+
+    @Test
+    @Needs({Needs.Thing.ROOT, Needs.Thing.LOOP_DEVICE})
+    void unpacking_onto_a_full_disk_leaves_nothing() throws Exception {
+        try (var zip = new ZipArchiveOutputStream(home.resolve("data.zip"))) {
+            for (int i = 0; i < 8; i++) {
+                zip.putArchiveEntry(new ZipArchiveEntry("file" + i));
+                zip.write("x".repeat(1 << 20).getBytes(StandardCharsets.UTF_8));
+                zip.closeArchiveEntry();
+            }
+        }
+        try (LoopDisk disk = new LoopDisk(home.resolve("disk"), 4)) {
+            assertThatThrownBy(() -> manager.unpack(at("data.zip"), at("disk"), Locale.FRANCE))
+                    .isInstanceOfSatisfying(
+                            FileFailure.class, it -> assertThat(it.reason()).isEqualTo(FileFailure.Reason.DISK_FULL));
+            assertThat(disk.at().toFile().list()).containsExactly("lost+found");
+        }
+    }
+
+    @Test
+    void a_node_that_stops_while_unpacking_leaves_only_whole_files_in_a_marked_folder() throws Exception {
+        zip("UTF-8", "first", "second");
+        FileWorkers real = fixture.workers;
+        fixture.workers = (job, from, to) -> {
+            if (job.access() != FileWorkers.Access.RESTORE) return real.runWorker(job, from, to);
+            fixture.workers = (_, _, _) -> false;
+            Frame.of(Frame.RESULT).writeTo(to);
+            // The request, the first file's entry, data and end, and the second file without its end.
+            var sent = new ByteArrayOutputStream();
+            for (int i = 0; i < 6; i++) Frame.read(from).writeTo(sent);
+            return real.runWorker(job, new ByteArrayInputStream(sent.toByteArray()), OutputStream.nullOutputStream());
+        };
+        assertThatThrownBy(this::unpack).isInstanceOf(IOException.class);
+        fixture.workers = real;
+        unpack();
+        assertThat(home.resolve("data (incomplete)").toFile().list()).isSubsetOf("first");
+        assertThat(filesIn("data")).containsExactly("first", "second");
     }
 
     @Test
