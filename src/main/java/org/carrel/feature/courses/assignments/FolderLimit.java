@@ -25,4 +25,15 @@ enum FolderLimit {
     SelectedEntries selectRest(FileEntries source, int remainingEntries, long usedBytes) {
         return new SelectedEntries(source, remainingEntries, bytes - usedBytes, this == HANDOUT);
     }
+
+    /// Selects only renv's libraries.
+    SelectedEntries selectLibraries(FileEntries source, int remainingEntries, long usedBytes) {
+        FileEntries libraries = () -> {
+            var next = source.next();
+            while (next.isPresent()
+                    && !SelectedEntries.isInLibrary(next.get().entry().path().value())) next = source.next();
+            return next;
+        };
+        return new SelectedEntries(libraries, remainingEntries, bytes - usedBytes, true);
+    }
 }

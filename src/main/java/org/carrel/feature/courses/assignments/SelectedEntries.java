@@ -37,6 +37,7 @@ final class SelectedEntries implements FileEntries {
     private int scannedEntries;
     private long scannedBytes;
     private boolean isOverLimit;
+    private boolean hasSkippedPackages;
 
     SelectedEntries(FileEntries source, int maxEntries, long maxBytes, boolean includesLibraries) {
         this.includesLibraries = includesLibraries;
@@ -63,7 +64,10 @@ final class SelectedEntries implements FileEntries {
     private boolean select(FileEntry entry) {
         Optional<String> excluded = excludedPart(entry);
         excluded.ifPresent(this::addLeftOut);
-        if (excluded.isPresent()) return false;
+        if (excluded.isPresent()) {
+            hasSkippedPackages |= entry.type() == FileEntry.Type.FILE && isInLibrary(excluded.get());
+            return false;
+        }
         if (entry.type() != FileEntry.Type.FILE && entry.type() != FileEntry.Type.FOLDER) {
             addRemark("a link or unreadable", entry);
             addLeftOut(entry.path().value());
@@ -93,6 +97,15 @@ final class SelectedEntries implements FileEntries {
         Matcher library = LIBRARY.matcher(part);
         if (!includesLibraries && library.find()) return Optional.of(part.substring(0, library.end()));
         return isHidden ? Optional.of(part) : Optional.empty();
+    }
+
+    static boolean isInLibrary(String path) {
+        return LIBRARY.matcher(path).find();
+    }
+
+    /// Returns whether a library that was left out has files, and not only links into renv's cache.
+    boolean hasSkippedPackages() {
+        return hasSkippedPackages;
     }
 
     private void addLeftOut(String path) {

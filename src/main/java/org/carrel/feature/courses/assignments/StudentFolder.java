@@ -83,16 +83,39 @@ final class StudentFolder {
             remarks.add(String.valueOf(failed.getMessage()));
             return;
         }
+        SelectedEntries work;
         try (tree) {
             replicaTime = tree.replicaTime()
                     .map(it -> it.truncatedTo(ChronoUnit.SECONDS))
                     .orElse(null);
             String prefix = prefixOf(student);
             zip.addFolder(prefix, time);
-            leftOut.addAll(addTree(zip, prefix, tree));
-            if (remarks.isEmpty()) outcome = WorkReceipt.COMPLETE;
-            if (lateCount > 0)
-                remarks.add("files changed after " + request.due().truncatedTo(ChronoUnit.SECONDS) + ": " + lateCount);
+            work = addTree(zip, prefix, tree);
+        }
+        leftOut.addAll(work.leftOut());
+        if (work.hasSkippedPackages() && !hasFailed) addLibraries(zip);
+        if (remarks.isEmpty()) outcome = WorkReceipt.COMPLETE;
+        if (lateCount > 0)
+            remarks.add("files changed after " + request.due().truncatedTo(ChronoUnit.SECONDS) + ": " + lateCount);
+    }
+
+    /// Installed packages are read last, so that they get only the space that the student's work has left.
+    private void addLibraries(ZipWriter zip) throws IOException {
+        FileTree tree;
+        try {
+            tree = budget.run(() -> open(homes.files(), student, request.folder()));
+        } catch (IOException failed) {
+            remarks.add("could not read the package library: " + failed.getMessage());
+            return;
+        }
+        try (tree) {
+            int earlierRemarks = remarks.size();
+            SelectedEntries entries = FolderLimit.WORK.selectLibraries(tree, request.maxEntries() - entryCount, bytes);
+            for (var next = next(entries); next.isPresent(); next = next(entries))
+                add(zip, prefixOf(student), next.get());
+            if (entries.isOverLimit()) remarks.add("over the limit: the package library");
+            if (remarks.size() == earlierRemarks && entries.leftOut().isEmpty())
+                leftOut.removeIf(SelectedEntries::isInLibrary);
         }
     }
 
@@ -148,12 +171,11 @@ final class StudentFolder {
         outcome = WorkReceipt.INCOMPLETE;
     }
 
-    /// @return the names that were left out
-    private List<String> addTree(ZipWriter zip, String prefix, FileTree tree) throws IOException {
+    private SelectedEntries addTree(ZipWriter zip, String prefix, FileTree tree) throws IOException {
         SelectedEntries entries = FolderLimit.WORK.selectRest(tree, request.maxEntries() - entryCount, bytes);
         for (var next = next(entries); next.isPresent(); next = next(entries)) add(zip, prefix, next.get());
         remarks.addAll(entries.remarks());
-        return entries.leftOut();
+        return entries;
     }
 
     static FileTree open(AccountFiles files, CourseMember student, HomePath folder)
@@ -203,7 +225,8 @@ final class StudentFolder {
                 }
             }
         });
-        if (!hasFailed) fingerprints.add(Fingerprint.of(entry, digest));
+        if (!hasFailed && !SelectedEntries.isInLibrary(entry.path().value()))
+            fingerprints.add(Fingerprint.of(entry, digest));
     }
 
     /// Returns whether nothing was read, for a reason that may soon pass.

@@ -76,14 +76,28 @@ class StudentWorkTest extends AssignmentSteps {
             files.put("lea/week1/" + name, "text");
         handOut();
         assertThat(seenBy("lea").get("leftOut")).map(JsonNode::asText).containsExactly(".Renviron", ".git", "a/.here");
-        for (String name : List.of(".OTTER_LOG", ".RData", "renv/library/R/x")) work("s1", name, "text");
+        for (String name : List.of(".OTTER_LOG", ".RData")) work("s1", name, "text");
         advance(HOUR);
         assertThat(archive().keySet())
                 .map(it -> it.replace("students/s1/", ""))
                 .containsOnly("summary.csv", "task.R", ".Rprofile", ".here", "renv/.gitignore", ".OTTER_LOG");
         assertThat(seenBy("s1").at("/collections/0/receipts/0/leftOut"))
                 .map(JsonNode::asText)
-                .containsExactly(".RData", "renv/library");
+                .containsExactly(".RData");
+    }
+
+    @Test
+    void a_package_library_is_collected_but_neither_displaces_work_nor_counts_as_work() throws Exception {
+        handOut("s2");
+        work("s1", "renv/library/R/x", "package");
+        for (int i = 0; i < FolderLimit.WORK.entries; i++) work("s2", "renv/library/" + i, "");
+        work("s2", "task.R", "done");
+        advance(HOUR);
+        Map<String, String> archive = archive();
+        assertThat(archive.keySet()).contains("students/s1/renv/library/R/x", "students/s2/task.R");
+        assertThat(archive.get("summary.csv").lines().skip(1).map(it -> it.split(",", -1)))
+                .map(it -> String.join(" ", it[2], it[3], it[9], it[13]))
+                .containsExactly("complete 2 untouched ", "incomplete 2000 changed renv/library");
     }
 
     @Test
