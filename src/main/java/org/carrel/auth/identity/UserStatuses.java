@@ -56,7 +56,7 @@ public record UserStatuses(Accounts accounts, Function<UserId, UserStatus> byNam
                 && session.account().filter(it -> isGone(name, it)).isPresent();
     }
 
-    /// Returns why the session must end because of its owner's account. A disabled user's editor ends when it becomes
+    /// Returns why the session must end because of its owner's account. A disabled user's editor ends when it is
     /// idle, but a job is never idle.
     public Optional<End> reasonToStop(Session session) {
         if (isOwnerGone(session)) return Optional.of(End.Stopped.ACCOUNT_REMOVED);

@@ -56,7 +56,7 @@ public interface Engine extends AlertSource, AutoCloseable {
         return List.of();
     }
 
-    /// Works like `status` for a user's job. The engine may report the end later, so that the job's log is complete.
+    /// Works like `status` for a user's job. The engine may report the end later, so that the log is complete.
     default Optional<Launcher.WorkloadStatus> jobStatus(SessionId id) {
         return status(id);
     }
