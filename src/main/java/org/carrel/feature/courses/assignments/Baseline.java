@@ -2,6 +2,7 @@ package org.carrel.feature.courses.assignments;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -35,6 +36,13 @@ final class Baseline {
 
     boolean contains(String path, long content) {
         return versionsOf(new HomePath(path)).contains(content);
+    }
+
+    List<String> pathsNamed(String name) {
+        return newest.keySet().stream()
+                .filter(it -> ("/" + it).endsWith("/" + name))
+                .sorted()
+                .toList();
     }
 
     boolean isNewest(String path, long content) {

@@ -65,7 +65,7 @@ record FilePlace(AccountId account, HomePath path, FileSource source) {
                 item.content());
     }
 
-    private record SingleFile(Deque<FileEntries.Item> unread, InputStream content) implements FileTree {
+    record SingleFile(Deque<FileEntries.Item> unread, InputStream content) implements FileTree {
         @Override
         public Optional<FileEntries.Item> next() {
             return Optional.ofNullable(unread.poll());

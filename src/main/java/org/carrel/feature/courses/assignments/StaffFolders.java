@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -30,7 +32,7 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
 
     /// A file or folder in the author's home that is within its limits.
     /// @param hashes the hash of each file's content, by path
-    private record Source(FilePlace place, Map<String, Long> hashes, List<String> leftOut) {}
+    private record Source(FilePlace place, boolean isFile, Map<String, Long> hashes, List<String> leftOut) {}
 
     CourseFile saveHandout(Assignment.Definition assignment, String typedPath)
             throws IOException, InterruptedException {
@@ -50,19 +52,36 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
         Baseline baseline = baselines.before(assignment, Instant.MAX);
         Map<String, HomePath> changed = new TreeMap<>();
         source.hashes().forEach((path, content) -> {
-            if (!baseline.isNewest(path, content)) changed.put(path, new HomePath(path));
+            String target = source.isFile() ? pathInHandout(source.place().path(), baseline) : path;
+            if (!baseline.isNewest(target, content)) changed.put(path, new HomePath(target));
         });
         Require.require(!changed.isEmpty(), Message.of("work.no-difference", "no file differs from the handout"));
-        List<String> names =
-                new ArrayList<>(changed.keySet().stream().limit(MAX_NAMES).toList());
+        List<String> names = new ArrayList<>(
+                changed.values().stream().map(HomePath::value).limit(MAX_NAMES).toList());
         if (changed.size() > MAX_NAMES) names.add("…");
         Supplement correction = Supplement.of(assignment, author, time.instant(), Map.of(), names);
         // This refuses a name that would be too long with its label.
-        changed.keySet().forEach(correction::correctedName);
+        changed.values().forEach(it -> correction.correctedName(it.value()));
         CourseFile file = CourseFile.supplement(assignment, correction);
         source.place().copyFiles(storage.homes().files(), changed, author, file.path());
         copyToStorage(source, file);
         return correction;
+    }
+
+    /// Matches `week1/data/a.csv` with `data/a.csv`. This does not guess, because a correction cannot be withdrawn.
+    private static String pathInHandout(HomePath file, Baseline baseline) {
+        List<String> candidates = baseline.pathsNamed(file.name());
+        if (candidates.isEmpty()) return file.name();
+        Optional<String> match = candidates.stream()
+                .filter(it -> ("/" + file.value()).endsWith("/" + it))
+                .max(Comparator.comparingInt(String::length));
+        Require.require(
+                match.isPresent(),
+                Message.of(
+                        "work.unclear-file",
+                        "the handout has this name in {path}; choose a folder with the layout of the handout",
+                        candidates.getFirst()));
+        return match.orElseThrow();
     }
 
     /// @param hasSubfolders whether each student gets only the subfolder that has their user name
@@ -137,7 +156,7 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
                             "the folder can have at most {count} files and folders and {size} MiB",
                             limit.entries,
                             limit.bytes >> 20));
-            return new Source(place, hashes, entries.leftOut());
+            return new Source(place, tree instanceof FilePlace.SingleFile, hashes, entries.leftOut());
         } catch (FileFailure failed) {
             Require.require(
                     failed.reason() != FileFailure.Reason.NOT_FOUND,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Provides the REST endpoints that correct a handout and return feedback.
 record SupplementResources(AssignmentRequests requests, StaffFolders folders) {
-    /// @param folder a folder in your home directory with the layout of the handout, or one file of its top level
+    /// @param folder a folder in your home directory with the layout of the handout, or one file
     public record CorrectionRequest(String folder) {}
 
     /// @param folder a file or folder in your home directory

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -193,8 +194,12 @@ final class WorkCollector implements AssignmentScheduler.Job {
     private StudentFolder addStudent(
             ZipWriter zip, Assignment assignment, WorkCollection collection, CourseMember student, int maxEntries)
             throws IOException, InterruptedException {
-        var request = new StudentFolder.Request(
-                assignment.definition().studentFolder(), collection.due(), maxEntries, STUDENT_TIMEOUT);
+        Instant due = store.progressOf(assignment, student.account())
+                .extensionOf(assignment)
+                .filter(collection.due()::isBefore)
+                .orElse(collection.due());
+        var request =
+                new StudentFolder.Request(assignment.definition().studentFolder(), due, maxEntries, STUDENT_TIMEOUT);
         StudentFolder folder = new StudentFolder(student, storage.homes().forDeadline(), request, time.instant());
         boolean hadHandout = store.workOf(assignment, student.account()).handedOut();
         folder.addTo(zip);

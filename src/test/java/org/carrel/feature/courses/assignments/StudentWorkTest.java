@@ -158,6 +158,16 @@ class StudentWorkTest extends AssignmentSteps {
     }
 
     @Test
+    void a_change_within_an_extension_gets_no_remark() throws Exception {
+        handOut();
+        extend("s1", inHours(5));
+        course.clock.advance(HOUR.multipliedBy(2));
+        work("s1", "task.R", "done");
+        advance(HOUR);
+        assertThat(archive().get("summary.csv")).contains(",changed,1,").doesNotContain("changed after");
+    }
+
+    @Test
     void a_later_deadline_for_the_class_replaces_an_extension() throws Exception {
         handOut();
         extend("s1", inHours(2));

@@ -51,6 +51,17 @@ class SupplementsTest extends AssignmentSteps {
     }
 
     @Test
+    void a_single_file_corrects_the_file_in_its_subfolder() throws Exception {
+        files.put("lea/week1/data/a.csv", "v1");
+        handOut();
+        files.put("lea/week1/a.csv", "other");
+        assertThat(send("corrections", Map.of("folder", "week1/a.csv"))).isEqualTo(400);
+        files.put("lea/week1/data/a.csv", "v2");
+        send("corrections", Map.of("folder", "week1/data/a.csv"));
+        assertThat(filesOf("s1")).containsOnly("task.R=task", "data/a.csv=v2", "data/a.before.csv=v1");
+    }
+
+    @Test
     void each_student_gets_only_their_own_feedback() throws Exception {
         handOut("s10", "s2");
         files.put("lea/marked/s1/task.R", "good");
