@@ -70,7 +70,7 @@ public final class SessionServices {
         closer.add(new PageErrorMonitor(agent, pageErrors::report, time));
         metrics = closer.add(new Metrics(agent));
         closer.add(new SessionMetricsRecorder(agent, metrics, time));
-        closer.add(new SessionAuditor(agent, node.audit, time));
+        closer.add(new SessionAuditor(agent, node.audit, agent.startedAt()));
         endedLogs = closer.add(new SessionLogArchive(
                 agent, agent::log, agent.writtenFiles()::deleteBefore, settingsMapping.endedLogs(), time));
         history = closer.add(

@@ -277,6 +277,14 @@ public final class AccessPolicy {
         return !(session.owner() instanceof Visitor) || audience.visitors().isPresent();
     }
 
+    /// Returns whether the owner is known to be outside the app's audience. Missing information is not enough.
+    public static boolean ownerHasLostApp(Session session, AppPermissions app, UserStatus.Lookup users) {
+        return session.owner() instanceof UserId owner
+                && !app.audience().isUndecided()
+                && users.of(owner, session.account()) instanceof UserStatus.Active active
+                && !includes(app.audience(), owner, active);
+    }
+
     /// Returns whether the user may still open an assigned cloud machine.
     /// @param audiences those of the pool's apps. A pool that never had an app has none, because another program
     ///     assigns its machines

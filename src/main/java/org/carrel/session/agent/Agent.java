@@ -94,6 +94,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     private final WarmSessionSupervisor warmSupervisor;
     private final FileChannel lock;
     private final long epoch;
+    private final Instant startedAt;
     private final List<Session> adoptedJobs;
 
     /// @param launchers the launchers in order of preference. Each app uses the first launcher that supports it.
@@ -208,6 +209,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
                 new ConcurrentHashMap<>(),
                 this::sendEvent);
         Instant now = time.instant();
+        this.startedAt = now;
         this.epoch = agentContext.journal().incrementEpoch(agentContext.disk()::recordFailure);
         SessionAdoption adoption = new SessionAdoption(agentContext, users);
         NodeRules rules = settings.rules();
@@ -239,7 +241,7 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
         this.sessionApps = new SessionApps(agentContext, viewPublisher, appCatalog);
         this.sessionSharing = new SessionSharing(agentContext, users, viewPublisher, sessionApps, eventLoop);
         AccessRightsMonitor rights =
-                new AccessRightsMonitor(users, viewPublisher, sessionApps, eventLoop, sessionSharing);
+                new AccessRightsMonitor(users, viewPublisher, sessionApps, eventLoop, sessionSharing, time);
         this.sessionMonitor = new SessionMonitor(agentContext, viewPublisher, appCatalog, eventLoop, guests, rights);
         this.drain = new NodeDrain(agentContext, viewPublisher, eventLoop);
         this.newSessions = new SessionReserver(
@@ -287,6 +289,11 @@ public final class Agent implements Sessions, Reservations, Views, Admission, Me
     @Override
     public Optional<NodeAnswer> answer(PlacementCall call) throws InterruptedException {
         return newSessions.answer(call);
+    }
+
+    /// A session that has ended while Carrel was stopped gets an end time that is not before this time.
+    public Instant startedAt() {
+        return startedAt;
     }
 
     /// Returns the jobs as they were found at startup. After a long downtime, an ended job appears in no view.

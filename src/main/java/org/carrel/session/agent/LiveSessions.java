@@ -20,6 +20,7 @@ import org.carrel.launch.Launcher;
 final class LiveSessions {
     private final SessionTable table;
     private final List<Session> ready = new ArrayList<>();
+    private final List<Session> jobs = new ArrayList<>();
     private final Map<AppKey, Session> onePerApp = new HashMap<>();
     private final List<Session> withParticipants = new ArrayList<>();
     private final Map<Handle, List<Session>> readyByHandle = new HashMap<>();
@@ -36,6 +37,7 @@ final class LiveSessions {
     private void add(Session session) {
         onePerApp.putIfAbsent(new AppKey(session.app(), session.publishedApp()), session);
         if (!session.sharing().participants().isEmpty()) withParticipants.add(session);
+        if (session.isJob()) jobs.add(session);
         if (session.state() instanceof SessionState.Ready(var workload)) {
             ready.add(session);
             Handle handle = workload.handle();
@@ -56,6 +58,10 @@ final class LiveSessions {
 
     List<Session> ready() {
         return ready;
+    }
+
+    List<Session> jobs() {
+        return jobs;
     }
 
     List<Session> withParticipants() {

@@ -1,7 +1,6 @@
 package org.carrel.session.history;
 
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import org.carrel.base.audit.Audit;
@@ -36,9 +35,10 @@ public final class SessionAuditor implements AutoCloseable {
     /// @param ended whether the session's end has been recorded
     private record AuditState(Owner owner, boolean ended) {}
 
-    public SessionAuditor(Views views, Audit audit, InstantSource time) {
+    /// @param startedAt when the agent started. The previous process has recorded all earlier events
+    public SessionAuditor(Views views, Audit audit, Instant startedAt) {
         this.audit = audit;
-        this.startedAt = time.instant();
+        this.startedAt = startedAt;
         this.views = ViewFollower.ofSessions("session-entries", views, this::note);
     }
 

@@ -8,10 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.carrel.base.audit.Audit;
 import org.carrel.base.http.RequestId;
 import org.carrel.config.catalog.AppCatalog;
 import org.carrel.domain.app.AppId;
+import org.carrel.domain.app.Audience;
 import org.carrel.domain.app.Job;
 import org.carrel.domain.app.Selection;
 import org.carrel.domain.machine.Capacity;
@@ -31,6 +35,7 @@ import org.carrel.session.Homes;
 import org.carrel.session.StartResult;
 import org.carrel.session.access.AccessRequest;
 import org.carrel.session.access.Admission.Verdict;
+import org.carrel.session.history.SessionAuditor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,6 +164,41 @@ class AgentJobsTest {
             assertThat(endOf(agent, job)).isEqualTo(new End.Stopped("ada"));
         }
         assertThat(bench.machine.launchOrder).isEmpty();
+    }
+
+    @Test
+    void a_job_stops_after_its_owner_has_lost_the_app() throws Exception {
+        Audience course = new Audience(Set.of(), Set.of("stats"));
+        bench.apps.computeIfPresent(
+                KEY.app(), (_, it) -> new AppCatalog.Entry(it.app().withAudience(course), it.problem()));
+        bench.users.setGroups("ada", "stats");
+        try (Agent agent = bench.open()) {
+            SessionId job = AgentFixture.await(agent, start(agent), "ready").id();
+            bench.users.setGroups("ada");
+
+            AgentTest.awaitTrue(() -> {
+                bench.clockOffset.updateAndGet(it -> it.plusSeconds(1));
+                return bench.machine.alive(job) == 0;
+            });
+            assertThat(bench.clockOffset.get()).isGreaterThan(Duration.ofSeconds(20));
+            assertThat(endOf(agent, job).sentence()).endsWith("you no longer have access to the app");
+        }
+    }
+
+    @Test
+    void an_end_while_carrel_is_stopped_reaches_the_audit_log() throws Exception {
+        SessionId job;
+        try (Agent agent = bench.open()) {
+            job = AgentFixture.await(agent, start(agent), "ready").id();
+        }
+        bench.machine.end(job, new WorkloadStatus.Exited(0));
+
+        List<Audit.Entry> entries = new CopyOnWriteArrayList<>();
+        try (Agent agent = bench.open();
+                var _ = new SessionAuditor(agent, entries::add, agent.startedAt())) {
+            AgentTest.awaitTrue(() -> !entries.isEmpty());
+        }
+        assertThat(entries).extracting(Audit.Entry::what).containsExactly(Audit.EventType.SESSION_ENDED);
     }
 
     @Test

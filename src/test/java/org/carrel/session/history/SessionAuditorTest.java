@@ -35,7 +35,7 @@ class SessionAuditorTest {
         SessionId adopted = start("adopted");
         Instant opened = FakeAgent.NOW.plusSeconds(10);
         agent.setTime(opened.plusSeconds(10));
-        try (var entries = new SessionAuditor(agent, recorded::add, () -> opened)) {
+        try (var entries = new SessionAuditor(agent, recorded::add, opened)) {
             SessionId fresh = start("fresh");
             Await.until("the start is noted", () -> recorded.size() == 1);
             agent.ready(fresh);
