@@ -61,6 +61,8 @@ export CARREL_PATH="$PATH" PYTHONUNBUFFERED="${PYTHONUNBUFFERED-1}"
 # shellcheck source=/dev/null
 . "${0%/*}/job-command"
 case $1 in /*) carrel_directory=$1 ;; *) carrel_directory=$HOME/$1 ;; esac
+# A tilde means the home, unless a folder really has that name.
+case $1 in \~ | \~/*) [ -d "$carrel_directory" ] || carrel_directory=$HOME${1#?} ;; esac
 shift
 if ! cd "$carrel_directory" 2>/dev/null; then
     printf 'carrel: could not enter the directory %s\n' "$carrel_directory" >&2

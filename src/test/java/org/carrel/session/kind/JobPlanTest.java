@@ -55,6 +55,14 @@ class JobPlanTest {
     }
 
     @Test
+    void a_tilde_means_the_home() throws Exception {
+        Path thesis = Files.createDirectory(directory.resolve("thesis"));
+
+        assertThat(run(rstudio, "env HOME=" + directory + " rserver", "~/thesis", "pwd"))
+                .isEqualTo("0 " + thesis);
+    }
+
+    @Test
     void a_missing_program_or_directory_is_named() throws Exception {
         assertThat(run(rstudio, "rserver", "/", "mistyped")).startsWith("127 carrel: the program mistyped");
         assertThat(run(rstudio, "rserver", "/mistyped", "id")).startsWith("126").endsWith("/mistyped");
