@@ -96,11 +96,18 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
         Set<String> paths = source.hashes().keySet();
         if (!hasSubfolders) requireNoPersonalFolders(assignment, source, students);
         Map<String, String> recipients = new HashMap<>();
+        List<AccountId> everEnrolled = storage.store().allStudents(assignment);
         List<Supplement> earlier = storage.store().supplementsOf(assignment);
         for (CourseMember student : students) {
             String name = student.user().externalName();
             String prefix = hasSubfolders ? name + "/" : "";
             if (paths.stream().noneMatch(it -> it.startsWith(prefix))) continue;
+            Require.require(
+                    !hasSubfolders || everEnrolled.stream().noneMatch(it -> isNamesake(it, student)),
+                    Message.of(
+                            "work.reused-name",
+                            "the subfolder {user} may belong to a former student with that name; move it out, and return this student's feedback separately",
+                            name));
             Require.require(
                     earlier.stream()
                                     .filter(it -> !it.corrects() && it.goesTo(student.account()))
@@ -121,6 +128,10 @@ record StaffFolders(CourseStorage storage, CourseFileSync sync, BaselineReader b
         Supplement feedback = Supplement.of(assignment, author, time.instant(), recipients, List.of());
         save(source, CourseFile.supplement(assignment, feedback));
         return feedback;
+    }
+
+    private static boolean isNamesake(AccountId other, CourseMember student) {
+        return !other.equals(student.account()) && other.originalName().equals(student.user());
     }
 
     /// One wrong choice in the form would otherwise give students the marked work of their classmates.

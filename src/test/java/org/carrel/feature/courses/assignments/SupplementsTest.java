@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.carrel.domain.access.CourseRole;
+import org.carrel.domain.user.AccountId;
 import org.carrel.domain.user.UserId;
 import org.carrel.web.rest.RestApiFixture;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,19 @@ class SupplementsTest extends AssignmentSteps {
         assertThat(seenBy("s2").get("feedback")).isEmpty();
         assertThat(get("s1", "/api/v1/deadlines").findValues("feedbackAt")).hasSize(1);
         assertThat(archive()).doesNotContainValue("good");
+    }
+
+    @Test
+    void a_subfolder_with_a_reused_name_must_be_returned_separately() throws Exception {
+        handOut();
+        AssignmentStore store = course.first.store;
+        AccountId former = AccountId.derived(new UserId("s1"), 1);
+        store.changeWork(store.all().findFirst().orElseThrow(), former, (it, _) -> it.withHandout());
+        files.put("lea/marked/s1/task.R", "good");
+        assertThat(send("feedback", Map.of("folder", "marked", "subfolders", true)))
+                .isEqualTo(400);
+        assertThat(send("feedback", Map.of("folder", "marked/s1", "user", "s1")))
+                .isEqualTo(202);
     }
 
     @Test
