@@ -46,7 +46,10 @@ sub receive_frame {
   return ($type, $payload);
 }
 
-sub receive_request { return split /\0/, (receive_frame())[1], -1 }
+sub receive_request {
+  exit if eof STDIN; # The caller has finished, and would not read another frame.
+  return split /\0/, (receive_frame())[1], -1;
+}
 
 # Lets the caller distinguish a long operation from a hung disk.
 sub progress {

@@ -83,8 +83,11 @@ final class ZipTree {
     }
 
     /// Returns the folder that contains everything, if there is one. The paths of `entries` are then relative to it.
+    /// A hidden folder does not count, because programs load code from folders such as `~/.jupyter`.
     Optional<String> onlyFolder() {
-        return tops.stream().filter(it -> tops.size() == 1 && !it.isEmpty()).findFirst();
+        return tops.stream()
+                .filter(it -> tops.size() == 1 && !it.isEmpty() && !it.startsWith("."))
+                .findFirst();
     }
 
     FileEntries entries(SkippedEntries skipped) throws IOException {

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -154,6 +156,23 @@ class FileManagerTest {
                         "DUPLICATE a/below");
         assertThat(filesIn("")).containsExactly("data.zip", "data/a", "data/link/x");
         assertThat(home.resolve("data/a")).hasContent("a");
+    }
+
+    @Test
+    void an_archive_does_not_become_a_hidden_folder() throws Exception {
+        zip("UTF-8", ".jupyter/a");
+        unpack();
+        assertThat(filesIn("")).containsExactly("data.zip", "data/.jupyter/a");
+    }
+
+    @Test
+    void a_worker_sends_no_failure_after_the_last_request() throws Exception {
+        var job =
+                new FileWorkers.Job(ada.originalName(), ada, FileWorkers.Access.READ, Instant.EPOCH, Optional.empty());
+        var output = new ByteArrayOutputStream();
+        assertThat(fixture.workers.runWorker(job, InputStream.nullInputStream(), output))
+                .isTrue();
+        assertThat(output.size()).isZero();
     }
 
     @Test
