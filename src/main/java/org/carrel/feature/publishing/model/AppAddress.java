@@ -24,6 +24,9 @@ public record AppAddress(AppId id, Optional<AppId> movedFrom) {
     /// @return the new addresses, by GUID
     public static Map<String, AppAddress> resolveConflicts(Collection<AppRecord> apps) {
         Set<AppId> taken = new HashSet<>();
+        if (apps.stream()
+                .allMatch(app -> app.deleted()
+                        || taken.add(app.labels().address().value().id()))) return Map.of();
         apps.forEach(app -> taken.add(app.labels().address().value().id()));
         Set<AppId> claimed = new HashSet<>();
         Map<String, AppAddress> moved = new HashMap<>();

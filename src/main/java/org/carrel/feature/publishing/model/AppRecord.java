@@ -162,6 +162,7 @@ public record AppRecord(
     }
 
     public AppRecord with(VersionHistory next) {
+        if (next.equals(history)) return this;
         return new AppRecord(
                 guid, id, publisher, created, labels, rights, trusted, variables, next, uploaders, deleted, changes);
     }

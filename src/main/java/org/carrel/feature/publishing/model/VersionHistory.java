@@ -120,6 +120,7 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
     /// Renumbering is not part of merging, because the new numbers depend on which versions a node has received so
     /// far.
     public VersionHistory renumbered() {
+        if (hasUniqueNumbers()) return this;
         List<AppVersion> oldestFirst = new ArrayList<>();
         for (AppVersion version : versions.reversed())
             oldestFirst.add(
@@ -127,6 +128,12 @@ public record VersionHistory(List<AppVersion> versions, List<Deployment> deploym
                             ? version
                             : version.numberedAtLeast(oldestFirst.getLast().number() + 1));
         return new VersionHistory(oldestFirst.reversed(), deployments);
+    }
+
+    private boolean hasUniqueNumbers() {
+        for (int i = 1; i < versions.size(); i++)
+            if (versions.get(i - 1).number() <= versions.get(i).number()) return false;
+        return true;
     }
 
     /// Drops old versions and deployments. This node may need a dropped entry again, for example when a newer

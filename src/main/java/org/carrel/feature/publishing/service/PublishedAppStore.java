@@ -63,6 +63,8 @@ public final class PublishedAppStore implements AlertSource {
     /// Whether the store's file may still contain secrets that were replaced. Initially true, because an earlier
     /// Carrel process may have left such secrets in the file.
     private final AtomicBoolean hasOldSecrets = new AtomicBoolean(true);
+    /// By GUID. A deployment changes its app several times, and each change would otherwise convert every app again.
+    private final Map<String, CachedView> views = new ConcurrentHashMap<>();
     private volatile long position;
     private volatile Snapshot snapshot = Snapshot.NONE;
 
@@ -71,6 +73,8 @@ public final class PublishedAppStore implements AlertSource {
     record Snapshot(long position, long accountsVersion, Map<String, PublishedApp> byGuid, Set<AppId> contested) {
         static final Snapshot NONE = new Snapshot(-1, -1, Map.of(), Set.of());
     }
+
+    private record CachedView(AppRecord source, long accountsVersion, PublishedApp view) {}
 
     public PublishedAppStore(ReplicatedMap<AppRecord> records, Accounts accounts) {
         this.records = records;
@@ -146,7 +150,7 @@ public final class PublishedAppStore implements AlertSource {
         Map<String, PublishedApp> byGuid = new LinkedHashMap<>();
         Set<AppId> contested = new HashSet<>();
         for (AppRecord app : resolved()) {
-            PublishedApp view = app.view(names);
+            PublishedApp view = viewOf(app, accountsVersion);
             for (UnaryOperator<PublishedApp> adjustment : adjustments) view = adjustment.apply(view);
             byGuid.put(app.guid(), view);
             app.labels().address().value().movedFrom().ifPresent(contested::add);
@@ -154,6 +158,16 @@ public final class PublishedAppStore implements AlertSource {
         Snapshot next = new Snapshot(now, accountsVersion, byGuid, contested);
         snapshot = next;
         return next;
+    }
+
+    private PublishedApp viewOf(AppRecord app, long accountsVersion) {
+        CachedView known = views.get(app.guid());
+        if (known != null
+                && known.accountsVersion() == accountsVersion
+                && known.source().equals(app)) return known.view();
+        PublishedApp view = app.view(names);
+        views.put(app.guid(), new CachedView(app, accountsVersion, view));
+        return view;
     }
 
     /// Returns all apps, including deleted ones. The result is the same instance until an app or an account changes.
@@ -170,9 +184,9 @@ public final class PublishedAppStore implements AlertSource {
     }
 
     private AppRecord resolved(AppRecord app, Map<String, AppAddress> moved) {
-        AppAddress address =
-                moved.getOrDefault(app.guid(), app.labels().address().value());
-        return app.withAddress(address, writer()).with(app.history().renumbered());
+        AppAddress address = moved.get(app.guid());
+        return (address == null ? app : app.withAddress(address, writer()))
+                .with(app.history().renumbered());
     }
 
     /// Returns the apps that are not deleted, oldest first.
