@@ -277,7 +277,7 @@ test_scenarios() {
 has_sources() {
     echo licence >"$home/LICENSE"
     echo read >"$home/README.md"
-    mkdir -p "$home/docs/guide" "$home/demo/apps/one" "$home/examples"
+    mkdir -p "$home/docs/guide" "$home/demo/apps/one" "$home/demo/samples" "$home/examples"
     echo page >"$home/docs/guide/cli.md"
     echo app >"$home/demo/apps/one/app.R"
     echo 'listen: 127.0.0.1:8080' >"$home/examples/carrel.yaml"
@@ -298,6 +298,7 @@ release_runs() {
     expect "[-XX:SharedArchiveFile=$release/program/carrel.aot:$release/program/carrel.jsa]" "$release/carrel" up
     [ -f "$release/LICENSE" ] && [ -f "$release/README.md" ] && [ -f "$release/docs/guide/cli.md" ]
     [ -f "$release/demo/apps/one/app.R" ] && [ -f "$release/examples/carrel.yaml" ]
+    [ -d "$release/demo/samples" ]
     [ ! -e "$release/pom.xml" ] && [ ! -e "$release/src" ] && [ ! -e "$release/target" ]
 }
 release_prepares() {
