@@ -306,6 +306,7 @@ public final class AccessPolicy {
     }
 
     /// Returns whether a running session may keep a folder. An outdated users file must not end anyone's work.
+    /// A signed-out user loses the folder, because the provider no longer confirms the user's groups.
     public static boolean mayKeepFolder(UserStatus user, Set<String> groups) {
         return user instanceof UserStatus.Unknown || user instanceof UserStatus.Missing || mayOpenFolder(user, groups);
     }

@@ -157,6 +157,7 @@ class FoldersTest {
         assertThat(stopsAfterRestart(SETTINGS, new UserStatus.Active(Set.of("other"))))
                 .isTrue();
         assertThat(stopsAfterRestart(SETTINGS, new UserStatus.Disabled())).isTrue();
+        assertThat(stopsAfterRestart(SETTINGS, new UserStatus.SignedOut())).isTrue();
         assertThat(stopsAfterRestart(List.of(), MEMBER)).isTrue();
     }
 
